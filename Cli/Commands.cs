@@ -123,7 +123,7 @@ internal static class Commands
         using var notice = WaitNotice.Begin(parsed.CommandResult);
         return await OnceAsync().ConfigureAwait(false);
 
-        // Up to its first await, a command reads local files, and does not watch its token.
+        // Mark the command as blocking until its first await: up to there, it reads local files and ignores its token.
         [SuppressMessage("Usage", "MA0100", Justification = "The scope ends at the first await on purpose.")]
         Task<int> OnceAsync()
         {

@@ -11,7 +11,9 @@ internal sealed class FileTarget : IBackupTarget
     private const string Suffix = ".partial";
     private const int IdChars = 16;
 
-    /// <summary>The next scheduled backup must not deliver the state of one that failed long ago.</summary>
+    /// <summary>
+    /// How old a partial file may be to be resumed. The next scheduled backup must not deliver the state of one that failed long ago.
+    /// </summary>
     private static readonly TimeSpan s_resumedWithin = TimeSpan.FromMinutes(10);
 
     private readonly string _file;
@@ -86,7 +88,7 @@ internal sealed class FileTarget : IBackupTarget
         }
         catch (IOException)
         {
-            // The next run must not resume from bytes that are only in the cache.
+            // The sync failed. Delete the file, so that the next run does not resume from bytes that are only in the page cache.
             Dispose();
             File.Delete(Partial);
             throw;

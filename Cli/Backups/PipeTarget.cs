@@ -30,7 +30,7 @@ internal sealed class PipeTarget(ulong id, long written) : IBackupTarget
         if (backup.Id != Id)
         {
             Id = backup.Id;
-            // A command that is killed cannot name it later.
+            // Print the id now: the user needs it to resume, and a command that is killed cannot print it later.
             Console.Error.WriteLine($"backup {Id:x16} of index {backup.Index}: {backup.Bytes} bytes");
         }
 

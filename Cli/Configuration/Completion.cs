@@ -61,7 +61,8 @@ internal sealed class Completion
             configurable().Where(static option => !option.Hidden).Select(Name).ToHashSet(StringComparer.Ordinal)
         );
         var path = parsed.GetValue(FileOption) ?? ProcessText.Variable(Variable(Name(FileOption)));
-        // A context on the command line must not lose against a forgotten variable, or the command goes to another cluster.
+        // A context on the command line overrides the environment. Otherwise, a forgotten variable could send the command to
+        // another cluster.
         var isChosen = parsed.GetResult(Contexts.Option) is not null;
         path = (isChosen || string.IsNullOrEmpty(path)) && ContextOf(parsed) is { } context ? Contexts.Find(context) : path;
         var file = string.IsNullOrEmpty(path) ? [] : ConfigurationFile.Read(path, known.Value);
@@ -71,7 +72,8 @@ internal sealed class Completion
         Fill(option => file.FirstOrDefault(value => value.Name == Name(option)));
         return new Completion(origins.Count == 0 && line.ArgumentCount == typed ? parsed : line.Parse(), known, origins);
 
-        // Rivals from one source can stand together, because a node and its clients share a file.
+        // Fills the unset options from one source. Options that exclude each other may both come from it, because a node and its
+        // clients share a file.
         void Fill(Func<Option, GivenValue?> source)
         {
             var open = line.Command.Options.Where(option =>

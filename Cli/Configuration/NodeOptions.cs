@@ -109,7 +109,7 @@ internal sealed class NodeOptions
         }
         catch (WetwareOptionsException failure)
         {
-            // The library names its properties.
+            // The library's message names the property. Show the flag instead.
             return failure.Message.StartsWith(setting.Property + " ", StringComparison.Ordinal)
                 ? $"--{setting.Name}{failure.Message[setting.Property.Length..]}."
                 : $"--{setting.Name}: {failure.Message}.";

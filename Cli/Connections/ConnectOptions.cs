@@ -88,7 +88,7 @@ internal sealed class ConnectOptions
                 OutageMax = parsed.GetResult(_timeout) is { Implicit: false }
                     ? TimeSpan.FromSeconds(parsed.GetValue(_timeout))
                     : WetwareClientOptions.Default.OutageMax,
-                // The node's reason tells an operator more than the command's timeout would.
+                // Fail at once with the node's reason, which tells an operator more than the command's timeout would.
                 RetriesQueries = false,
             }
         );

@@ -77,7 +77,7 @@ internal sealed class AccessFlags
             );
         }
 
-        // A site with http also covers https, which must not get each header twice.
+        // Drop an https site that is also listed with http, which covers https. Otherwise, it would get each header twice.
         sites =
         [
             .. sites.Where(site =>

@@ -3,22 +3,33 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Finds the walls that no status or header declares, by comparing each page with its body in the earlier archive or mirror.</summary>
+/// <summary>
+/// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares, by comparing each
+/// page with its body in the earlier archive or mirror.
+/// </summary>
 internal sealed class BodyChanges(EarlierBodies earlier)
 {
-    /// <summary>Bytes of a page that shows a wall by shrinking to a tenth.</summary>
+    /// <summary>The smallest earlier size at which a page that shrinks to a tenth counts as a wall.</summary>
     private const ulong PageBytesMin = 1000;
 
-    /// <summary>Titles that show a wall by becoming one.</summary>
+    /// <summary>The number of pages with different titles that count as walls if they all get the same title.</summary>
     private const int TitlesMin = 3;
 
-    /// <summary>By their places. A place that two URLs share has null, because the earlier page can be that of either.</summary>
+    /// <summary>
+    /// The compared pages, by their place in the earlier output. Null for a place that two URLs share, because the earlier page can
+    /// be that of either.
+    /// </summary>
     private readonly Dictionary<string, Pair?> _pairs = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The entries that stand unless their pages have changed.</summary>
+    /// <summary>
+    /// The entries for the list of missing URLs that are held back, and apply unless their pages turn out to have changed.
+    /// </summary>
     private readonly List<MissingUrl> _held = [];
 
-    /// <summary>Takes a result that is not lost with its entry, and returns whether that must wait for <see cref="Finish"/>.</summary>
+    /// <summary>
+    /// Takes a result that is not lost, with its entry for the list of missing URLs. Returns whether the entry is held back until
+    /// <see cref="Finish"/>.
+    /// </summary>
     public bool Holds(PageItem item, MissingUrl? entry)
     {
         var isDiverted = item.IsRedirectTemporary && item.FinalUrl != item.Url;

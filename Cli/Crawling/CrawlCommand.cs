@@ -164,7 +164,9 @@ internal sealed class CrawlCommand
         return code;
     }
 
-    /// <summary>Up to depth 1, the first way to a URL is also the shortest.</summary>
+    /// <summary>
+    /// Warns if --depth can miss pages because URLs are not found in breadth-first order. Up to depth 1 that cannot happen.
+    /// </summary>
     private static void WarnOfInexactDepth(CrawlRequest request, bool isRecrawl)
     {
         if (request.DepthMax is > 1 and < uint.MaxValue && (isRecrawl || request.Scores.Count > 0 || request.Partitions > 1))
@@ -175,7 +177,10 @@ internal sealed class CrawlCommand
         }
     }
 
-    /// <summary>A node that ends with the command is of use only if the command keeps something.</summary>
+    /// <summary>
+    /// Whether the command starts a node of its own: with --data, or if it keeps an output, names no cluster and finds no node. A
+    /// temporary node is useless if nothing is kept.
+    /// </summary>
     private async Task<bool> NeedsNodeAsync(ParseResult parsed, CrawlOutput.Plan plan, CancellationToken cancellationToken) =>
         parsed.GetValue(_data) is not null
         || (

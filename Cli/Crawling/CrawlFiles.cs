@@ -90,7 +90,10 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     /// <summary>Whether the run may replace what an earlier one has written. Needs <see cref="Finish"/> first.</summary>
     public bool IsComplete(CrawlStatus status) => status.State == CrawlState.Done && Audit.IsPassed;
 
-    /// <summary>Takes a response, after all results. A copy for a retry doubles the space, which a mere 404 is not worth.</summary>
+    /// <summary>
+    /// Takes an archived response, after all results. It is copied for a retry only if needed, because that doubles the space; a
+    /// mere 404 is not worth it.
+    /// </summary>
     public void Take(ArchivedResponse response)
     {
         if (plan.Format == ResultFormat.Warc)

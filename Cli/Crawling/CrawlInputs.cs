@@ -129,7 +129,7 @@ internal sealed class CrawlInputs
     {
         AddSet("--header", fetch.Headers.Where(Login.ChoosesContent).Select(static one => $"{one.Name.ToLowerInvariant()}:{one.Value}"));
 
-        // Stored digests count every other header as a login.
+        // Any header that does not choose the content counts as a login, as in the digests that are already stored.
         Add("login", fetch.GivenCookies.Count > 0 || !fetch.Headers.All(Login.ChoosesContent));
         AddSet("--type", fetch.MediaTypes);
         AddSet("--allow-network", fetch.AllowedNetworks);

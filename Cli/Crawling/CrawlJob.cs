@@ -28,7 +28,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         audit.Finish().ForEach(Note);
         listed.UnionWith(audit.Doubted);
 
-        // If the rows fail a check and no URL is to blame, any page can be wrong.
+        // If the rows fail a check and no URL is to blame, any page can be wrong, so all are retried.
         var isAll = audit is { Lost: 0, Faults.Count: > 0 };
         read(item => Take(item, isRetried: isAll || listed.Contains(item.Url)));
 

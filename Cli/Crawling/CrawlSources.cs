@@ -109,7 +109,7 @@ internal sealed class CrawlSources
             // Pages that are fetched in full give their links again, so a URL that has lost its links gets no row.
             var hasOwnStart = request.Seeds.Count > 0 || parsed.GetValue(_list) is not null;
 
-            // They come first, because the first mention of a URL counts. Traps stay out.
+            // The earlier crawl's URLs come first, because the first mention of a URL counts. Crawler traps are left out.
             seeds = RequestTimeout
                 .WithinAsync(timeout, stop => crawls.ResultsAsync(earlier, 0, stop), cancellationToken)
                 .Where(static result =>

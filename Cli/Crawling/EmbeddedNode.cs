@@ -9,7 +9,7 @@ using Wetware.Wasmtime;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// A node in this process for one crawl. It listens only on a socket in a private temporary folder, so other users of the machine cannot
+/// A node in this process for one crawl. It listens only on a socket in a private temporary folder, so other users of the host cannot
 /// reach it. Its data is in that folder too, unless the crawl must be resumable.
 /// </summary>
 internal sealed class EmbeddedNode : IAsyncDisposable

@@ -55,7 +55,7 @@ internal sealed class LoginCheck(CrawlRequest request)
             return false;
         }
 
-        // A login that has never worked gets only public pages, which would pass as probes.
+        // More denials than pages suggest a login that never worked. Probes would miss that, because they would all be public pages.
         if (_denied.Count > _pages)
         {
             return true;

@@ -24,9 +24,11 @@ internal enum MissingKind
     /// <summary>One of its rows lacks a required field.</summary>
     Invalid,
 
-    /// <summary>Its response looks normal, but the earlier file shows that it should have given more.</summary>
+    /// <summary>Its response looks normal, but has less content than the earlier output has for it.</summary>
     Changed,
 
-    /// <summary>Its response looks normal, but its siblings show that it should have given more.</summary>
+    /// <summary>
+    /// Its response looks normal, but similar pages show that it is a block, login or waiting page in place of the content.
+    /// </summary>
     Wall,
 }

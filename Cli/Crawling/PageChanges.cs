@@ -4,18 +4,19 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Finds the walls that no status or header declares, by comparing each page with its rows in the earlier file. A page may change its
-/// values, and the site may stop linking to it. But a page that has lost its values, or its links, has not given what it should.
+/// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares, by comparing each
+/// page with its rows in the earlier file. A page may change its values, and the site may stop linking to it. But a page that has
+/// lost its values, or its links, has not given what it should.
 /// </summary>
 internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool hasOneRowEach)
 {
-    /// <summary>Characters of a row that shows a wall by shrinking to a tenth.</summary>
+    /// <summary>The fewest characters at which a row that shrinks to a tenth counts as a wall.</summary>
     private const int TextCharactersMin = 1000;
 
-    /// <summary>Links of a wall, such as to the home page and to a contact form.</summary>
+    /// <summary>The most links that a wall has, such as to the home page and to a contact form.</summary>
     private const uint WallLinksMax = 3;
 
-    /// <summary>Pages with values of their own that show a wall by getting the same one.</summary>
+    /// <summary>The number of pages with different values that count as walls if they all get the same value.</summary>
     private const int MergedMin = 3;
 
     private readonly HashSet<long> _reached = [];
@@ -70,7 +71,9 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
         _referrers.Add(Row.DigestOf(item.Referrer));
     }
 
-    /// <summary>Takes a result with its entry, and returns whether that must wait for <see cref="Finish"/>.</summary>
+    /// <summary>
+    /// Takes a result with its entry for the list of missing URLs. Returns whether the entry is held back until <see cref="Finish"/>.
+    /// </summary>
     public bool Holds(PageItem item, PageRows now, MissingUrl? entry)
     {
         if (entry is { IsLost: true })
@@ -153,8 +156,8 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     }
 
     /// <summary>
-    /// Walls with a reference number differ in their bodies. But they replace all values, and have one title and one heading. If the only
-    /// field gets one number, that is rather a sale.
+    /// Finds walls whose bodies differ, as by a reference number: pages that have lost all their earlier values, and now share a
+    /// title and a value. If the only field gets the same number everywhere, that is more likely a sale, and does not count.
     /// </summary>
     private IEnumerable<MissingUrl> Merged() =>
         from one in _changed

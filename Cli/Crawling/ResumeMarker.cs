@@ -8,7 +8,9 @@ namespace Wetware.Cli.Crawling;
 /// <summary>The file in a data folder with the number and the inputs of a crawl whose output is not written yet.</summary>
 internal sealed class ResumeMarker(string folder)
 {
-    /// <summary>Takes the place of the inputs until a crawl has its number. The number is then that of the crawl before it.</summary>
+    /// <summary>
+    /// Stored in place of the inputs until the new crawl has its number. The stored number is then that of the previous crawl.
+    /// </summary>
     private const string Starting = "starting";
     private const int BytesMax = 16 << 10;
     private readonly string _path = Path.Combine(folder, "unfinished-crawl");

@@ -21,7 +21,7 @@ internal sealed class RetrySet
     /// <summary>Returns the start URLs of the later crawl. If it follows links, it must know those that are done.</summary>
     public IEnumerable<CrawlSeed> Begin(CrawlRequest request)
     {
-        // The target of a redirect has left its page to the URL that is retried. If it stayed known, neither would give a row.
+        // Forget the redirect target of a retried URL. If the target stayed known, it would be skipped, and neither URL would give a row.
         foreach (var item in _open.Values.Where(one => one.Outcome == PageOutcome.Page && !_pages.Contains(one.FinalUrl)))
         {
             _done.Remove(item.FinalUrl);

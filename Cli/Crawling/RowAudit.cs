@@ -31,7 +31,7 @@ internal sealed class RowAudit
         _totals = new(Row.NamesOf(_fields));
         _required = [.. Row.NamesOf(_fields).Index().Where(one => _rules.Required.Contains(one.Item)).Select(static one => one.Index)];
 
-        // With a fall of the user's choice, single pages count only towards that.
+        // If the user has chosen an accepted drop, single pages are not compared: they count only towards that drop.
         _changes = earlier is null || _rules.Drop is not null ? null : new(earlier, _missing, plan.Request.Extract.Each.Length == 0);
         _bodyChanges = bodies is null || _rules.Drop is not null ? null : new(bodies);
         _walls = _rules.Drop is { IsPercent: true, Amount: 100 } ? null : new(plan.Request, _missing);

@@ -39,7 +39,7 @@ internal sealed class UrlSpool : IDisposable
     {
         if (_file is null)
         {
-            // Without a name, it does not outlive a killed process.
+            // Delete the open file at once, so that it does not outlive a killed process.
             _file = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, 64 << 10);
             File.Delete(_file.Name);
         }

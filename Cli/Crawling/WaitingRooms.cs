@@ -24,7 +24,9 @@ internal sealed class WaitingRooms
         && (ContentType.IsHtml(item.ContentType) ? !item.NoFollow || item.Length <= NoticeBytesMax : item.Length <= MessageBytesMax)
         && !item.ContentType.StartsWith("image/", StringComparison.Ordinal);
 
-    /// <summary>Takes a result without values, and returns whether its entry must wait for <see cref="Finish"/>.</summary>
+    /// <summary>
+    /// Takes a result without values. Returns whether its entry for the list of missing URLs is held back until <see cref="Finish"/>.
+    /// </summary>
     public bool Holds(PageItem item, MissingUrl entry)
     {
         if (HasNoLinks(item))

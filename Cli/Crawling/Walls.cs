@@ -4,9 +4,9 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Finds the walls that nothing declares, without an earlier file, by comparing each page with its siblings. A page may lack values: a
-/// product can be sold out, and a category can be empty. But such a page still has the navigation of its site, and a body of its own.
-/// A wall lacks one of the two.
+/// Finds walls (block, login or waiting pages served in place of the content) that nothing declares, without an earlier file, by
+/// comparing each page with its siblings. A page may lack values: a product can be sold out, and a category can be empty. But such
+/// a page still has the navigation of its site, and a body of its own. A wall lacks one of the two.
 /// </summary>
 internal sealed class Walls(CrawlRequest request, MissingRows missing)
 {
@@ -35,7 +35,9 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
             .Where(one => _fields > 0 && one.IsBare && one.Values < Math.Max(1, one.Family.ValuesMax))
             .Select(static one => one.Page.Url);
 
-    /// <summary>Takes a result with its entry, and returns whether that must wait for <see cref="Finish"/>.</summary>
+    /// <summary>
+    /// Takes a result with its entry for the list of missing URLs. Returns whether the entry is held back until <see cref="Finish"/>.
+    /// </summary>
     public bool Holds(PageItem item, PageRows rows, MissingUrl? entry)
     {
         _hasValues |= rows.Values > 0;

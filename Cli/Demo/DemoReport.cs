@@ -50,7 +50,7 @@ internal sealed record DemoReport
 
         var found = items.Select(item => item.Url).ToHashSet(StringComparer.Ordinal);
 
-        // At the limit of pages, the order of the responses decides which URLs are in. So only their number is known.
+        // If the crawl reaches its limit of pages, the order of the responses decides which URLs it gets. Then compare only their number.
         var matched = (ulong)expected.Count < pages ? found.Count(expected.Contains) : Math.Min(found.Count, expected.Count);
         return new DemoReport
         {

@@ -10,7 +10,7 @@ namespace Wetware.Cli.Demo;
 /// </summary>
 internal static class SiteWalk
 {
-    /// <summary>The demo's site is on this machine, or is the user's own.</summary>
+    /// <summary>The demo's site is on this host, or is the user's own.</summary>
     public static FetchSettings Settings { get; } = new() { AllowedNetworks = ["loopback", "private"] };
 
     public static async Task<IReadOnlySet<string>> WalkAsync(Uri root, ulong pages, CancellationToken cancellationToken)

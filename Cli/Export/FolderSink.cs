@@ -114,7 +114,7 @@ internal sealed class FolderSink : IResultSink
         Close();
         if (index is not null)
         {
-            // Sorting keeps the length, so the checkpoint stays true.
+            // Sorting does not change the file's length, so the checkpoint stays valid.
             Replace(IndexPath, File.ReadLines(IndexPath).Order(StringComparer.Ordinal));
         }
     }

@@ -15,7 +15,10 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
     private readonly Dictionary<string, (CanonicalUrl Url, string Type, string Charset)> _files = new(StringComparer.Ordinal);
     private readonly Redirects _redirects = new(normalization);
 
-    /// <summary>Whether it only adds files. An incomplete run would overwrite pages with walls, and point their links back at the site.</summary>
+    /// <summary>
+    /// Whether it only adds files. An incomplete run would overwrite pages with block or login pages, and point their links back at
+    /// the site.
+    /// </summary>
     public bool KeepsEarlier { get; set; }
 
     /// <summary>The files that it has not replaced for that reason.</summary>

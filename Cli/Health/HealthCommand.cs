@@ -54,7 +54,8 @@ internal static class HealthCommand
                     var isReady = code == ExitCode.Success;
                     if (isReady || !parsed.GetValue(wait) || !await retry.TryAgainAsync(stop))
                     {
-                        // A silent member costs seconds, which a probe or a script may not have.
+                        // By default, ask all members only for a terminal or JSON. A silent member costs seconds, which a probe or
+                        // a script may not have.
                         var isDefault = !parsed.GetValue(wait) && (parsed.GetValue(json) || !Console.IsOutputRedirected);
                         var members =
                             (parsed.GetValue(cluster) ?? isDefault) && code != ExitCode.CannotConnect

@@ -9,7 +9,10 @@ internal static class RemoteHealth
 {
     private const string NoCommands = " stores no commands: ";
 
-    /// <summary>A later node without conditions has no note either, so both kinds can be read alike then.</summary>
+    /// <summary>
+    /// Builds the report from the conditions, or else from the notes of an old node. A newer node without conditions has no notes
+    /// either, so the fallback is safe for it too.
+    /// </summary>
     public static HealthReport Of(IReadOnlyList<GroupStatus> groups) =>
         new(groups.SelectMany(static group => group.Conditions).ToList() is [_, ..] sent ? sent : [.. groups.SelectMany(ConditionsOf)]);
 

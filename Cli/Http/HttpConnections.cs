@@ -8,8 +8,8 @@ using Wetware.Host.Net;
 namespace Wetware.Cli.Http;
 
 /// <summary>
-/// Accepts connections by the rules of the node's own port. A connection is a stranger until it serves an admitted request. New ones push
-/// out the oldest strangers, and wait while file descriptors are scarce.
+/// Accepts HTTP connections by the rules of the node's own port. A connection counts as unauthenticated until it serves an
+/// authorized request. New connections push out the oldest unauthenticated ones, and wait while file descriptors are scarce.
 /// </summary>
 internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnectionListenerFactory
 {

@@ -9,7 +9,7 @@ internal sealed class ControllingTerminal(int group) : IDisposable
 {
     private readonly int _file = Posix.Open("/dev/tty", flags: 0);
 
-    // Otherwise the runtime resets the modes of the terminal, and the action for SIGTTOU.
+    // Cancel the runtime's handling of SIGCONT, which would reset the terminal's modes and the action for SIGTTOU.
     private readonly PosixSignalRegistration _continued = PosixSignalRegistration.Create(PosixSignal.SIGCONT, static context =>
         context.Cancel = true
     );
@@ -30,7 +30,7 @@ internal sealed class ControllingTerminal(int group) : IDisposable
             Posix.SetAction(Posix.SigTtou, Posix.Ignore);
             _ = Posix.SetForeground(_file, Posix.OwnGroup());
 
-            // A pager may have been stopped for using it meanwhile.
+            // Continue the processes of ww's own job: a pager may have been stopped for using the terminal meanwhile.
             _ = Posix.Kill(0, Posix.SigCont);
         }
     }
@@ -42,7 +42,7 @@ internal sealed class ControllingTerminal(int group) : IDisposable
         _ = Posix.SwapAction(Posix.SigTstp, default, handler);
         if (IsLent)
         {
-            // The other processes of the job have not seen Ctrl+Z.
+            // Ctrl+Z went only to the command's group, so pass it on to the other processes of ww's own job.
             TakeBack();
             Posix.SetAction(Posix.SigTstp, Posix.Ignore);
             _ = Posix.Kill(0, Posix.SigTstp);

@@ -131,11 +131,11 @@ internal static class GuardedProcess
                     ask();
                     isTerminated = !interrupts;
 
-                    // That may have found further groups.
+                    // Sending the signal may have found further process groups, so set their deadline again now.
                     nextDeadline = now;
                 }
 
-                // After a pause of ww, some of that time is gone.
+                // If the lock is lost and ww was paused, part of the grace has already passed.
                 var grace = held.IsHeld ? s_grace : tenth + TimeSpan.FromTicks(Math.Clamp(held.Keeper.Left.Ticks, -tenth.Ticks, 0));
                 killAt = killAt < now + grace ? killAt : now + grace;
             }
@@ -155,7 +155,9 @@ internal static class GuardedProcess
         }
     }
 
-    /// <summary>After ww would have killed the command, and before the lock expires.</summary>
+    /// <summary>
+    /// The time until the command is killed even if ww is suspended: after ww itself would have killed it, and before the lock expires.
+    /// </summary>
     private static TimeSpan DeadlineOf(LockHandle held) => held.Keeper.Left + (held.Lease.TimeToLive * 0.15);
 
     private static int ReportLoss(IProcessGroup group, LockHandle held)

@@ -90,7 +90,7 @@ internal sealed class LockCommand
         await using var client = await connector.ConnectAsync(stop).ConfigureAwait(false);
         var locks = client.Session.Locks.In(new GroupId(parsed.GetValue(_group)));
 
-        // The client has the timeout of the command line.
+        // Use the longest lock timeout, because the client already applies the timeout of the command line.
         var acquiring = locks.TryAcquireAsync(name, wait, options with { Timeout = LockLimits.TimeoutMax }, stop);
         if (wait == Timeout.InfiniteTimeSpan && parsed.GetResult("--timeout") is OptionResult { Implicit: false })
         {
@@ -130,7 +130,10 @@ internal sealed class LockCommand
             _ => throw new ValueException("wait, stop or leave", text),
         };
 
-    /// <summary>In flock, the option limits the wait. Here, scripts rely on it to limit only the time without a cluster.</summary>
+    /// <summary>
+    /// Explains that --timeout limits only the wait for the cluster, on which scripts rely. Users of flock expect it to limit the
+    /// wait for the lock.
+    /// </summary>
     private static async Task ExplainTimeoutAsync(Task acquiring, TimeSpan timeout)
     {
         await acquiring.WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -23,7 +23,7 @@ internal static class SymbolValues
 
     /// <exception cref="UsageException">The text is invalid.</exception>
     public static string Read(Argument argument, string text) =>
-        // Offsets 1,234 can be two or one.
+        // Refuse commas in a list of numbers: "1,234" can be two offsets or one.
         argument.ValueType.GetElementType()
             is { IsValueType: true }
         && text.Contains(',', StringComparison.Ordinal)

@@ -73,7 +73,7 @@ internal sealed class WordReader
         }
         else if (word is ['/', ..])
         {
-            // Behind the arguments, it is more likely a surplus one.
+            // Such a word asks for help only before the first argument. After it, it is more likely a surplus argument.
             Line.Add(
                 Line.ArgumentCount == 0 ? Line.Options.OfType<HelpOption>().First() : throw new UsageException($"unexpected '{word}'."),
                 null
@@ -154,7 +154,10 @@ internal sealed class WordReader
             && !IsOption(next)
             && (Line.NextArgument is null || (option as ListOption)?.IsValue(next) != false);
 
-    /// <summary>Behind a flag, only true and false go before an argument that can be left out. A 1 or a "no" is data there.</summary>
+    /// <summary>
+    /// Whether the word after a flag is the flag's value. If it could also be an optional argument, only true and false are; a 1 or
+    /// a "no" is then the argument.
+    /// </summary>
     private bool IsTruthValue(Option flag, string next)
     {
         if (BooleanText.Find(next) is null)

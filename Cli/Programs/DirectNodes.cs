@@ -34,7 +34,7 @@ internal sealed class DirectNodes(WetwareClient client, IReadOnlyList<string> gr
             }
         }
 
-        // Only once, because a program can make up any number of peer ids.
+        // Warn only once, because a program can make up any number of peer ids.
         if (known is null && Interlocked.Exchange(ref _unknown, 1) == 0)
         {
             Warn(peer, "its address is not known");

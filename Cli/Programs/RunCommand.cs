@@ -12,7 +12,7 @@ using Wetware.Wasmtime;
 
 namespace Wetware.Cli.Programs;
 
-/// <summary><c>ww run</c>: runs a program on this machine, with services from a session with the cluster.</summary>
+/// <summary><c>ww run</c>: runs a program on this host, with services from a session with the cluster.</summary>
 internal static class RunCommand
 {
     private static readonly string[] s_settings =

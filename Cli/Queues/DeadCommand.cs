@@ -66,7 +66,8 @@ internal static class DeadCommand
                     false
                 );
 
-                // Partitions share their dead-letter queue.
+                // Partitions share their dead-letter queue, so each counts the same messages without a source. Take the maximum,
+                // not the sum.
                 sum = new(sum.Retried + part.Retried, sum.Leased + part.Leased, Math.Max(sum.WithoutSource, part.WithoutSource));
             }
 
@@ -110,7 +111,10 @@ internal static class DeadCommand
         });
     }
 
-    /// <summary>A search that has found no offsets leaves the same command line as the wish to remove all.</summary>
+    /// <summary>
+    /// Assesses a drop of dead messages. Dropping all is critical, because a script whose search has found no offsets produces the
+    /// same command line.
+    /// </summary>
     private static async Task<Assessment> AssessDropAsync(PartitionedQueue queue, int named, TimeSpan timeout, CancellationToken stop)
     {
         var subject = $"queue {queue.Name}";

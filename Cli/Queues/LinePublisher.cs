@@ -64,7 +64,7 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
                 && failure is { Reason: FailureReason.TooLarge or FailureReason.Exhausted, InnerException: not StorageException }
             )
         {
-            // The result must not depend on which lines arrived together.
+            // Split the batch and try again, so that the result does not depend on which lines arrived together.
             await SendAsync(partition, lines[..(lines.Length / 2)]).ConfigureAwait(false);
             await SendAsync(partition, lines[(lines.Length / 2)..]).ConfigureAwait(false);
         }

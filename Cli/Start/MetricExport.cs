@@ -80,7 +80,7 @@ internal sealed class MetricExport : IDisposable
             {
                 if (!_isRenewing && IsFullOfStaleSeries(metric))
                 {
-                    // Disposing a provider waits for this thread.
+                    // Renew on another thread, because disposing the provider waits for this one.
                     _isRenewing = true;
                     _ = Task.Run(owner.Renew);
                 }

@@ -120,7 +120,7 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
         }
         catch (Exception failure) when (failure is WetwareException or ObjectDisposedException or OperationCanceledException)
         {
-            // Ignore requests. A copy that made one then reports its build as unchecked.
+            // Stop watching for requests. A copy that makes one then reports its build as unchecked.
         }
     }
 
