@@ -3,8 +3,9 @@ using System.Buffers.Binary;
 namespace Wetware.Core;
 
 /// <summary>
-/// Corrects data whose checksum fails because of one bit. CRC-32C tells every single bit from all others and from all pairs. Random damage
-/// looks like one bit with a probability of the number of bits in 2^32: about one in 8,000 for 64 KiB.
+/// Corrects data whose checksum fails because of one flipped bit. With CRC-32C, each single-bit error changes the checksum differently from
+/// all other errors of one or two bits. Random damage looks like one bit with a probability of (number of bits) / 2^32: about one in 8,000
+/// for 64 KiB.
 /// </summary>
 internal static class BitCorrection
 {
@@ -18,7 +19,8 @@ internal static class BitCorrection
         var syndrome = BinaryPrimitives.ReadUInt32LittleEndian(stored) ^ Crc32C.Append(seed, stored[4..]);
         var found = uint.IsPow2(syndrome) ? (int)uint.TrailingZeroCount(syndrome) : -1;
 
-        // The effect of a bit on the checksum is that of the next bit, after one more step of the division.
+        // Searches from the last bit backwards. A bit changes the checksum as the following bit does, after one more step of the polynomial
+        // division.
         var effect = Polynomial;
         for (var bit = (stored.Length * 8) - 1; bit >= 32 && found < 0 && syndrome != 0; bit--)
         {

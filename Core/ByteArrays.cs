@@ -14,10 +14,10 @@ internal static class ByteArrays
     /// <summary>The most bytes that are kept in large arrays. Further ones are left to the garbage collector.</summary>
     public const long KeptBytesMax = 64L << 20;
 
-    /// <summary>The same while the heap is near its limit.</summary>
+    /// <summary>The most bytes that are kept in large arrays while the heap is near its limit.</summary>
     public const long TightBytesMax = 4L << 20;
 
-    /// <summary>Sizes between two powers of two. An array is at most a quarter larger than requested.</summary>
+    /// <summary>The number of array sizes between two powers of two. So an array is at most a quarter larger than requested.</summary>
     private const int StepsPerDoubling = 4;
 
     private static readonly ConcurrentDictionary<int, ConcurrentQueue<byte[]>> s_kept = [];

@@ -15,10 +15,15 @@ public static class Crc32C
     /// <summary>The checksum of no bytes, which is the initial value for <see cref="Append"/>.</summary>
     public const uint Empty = 0;
 
-    /// <summary>The instruction takes three cycles, but one can start in each. So three ranges of this length are summed at once.</summary>
+    /// <summary>
+    /// The length of a lane. The CRC instruction takes three cycles, but a new one can start in each cycle, so three lanes are processed at
+    /// once.
+    /// </summary>
     private const int LaneBytes = 512;
 
-    /// <summary>What each value of each byte of a checksum becomes after a lane of zeros.</summary>
+    /// <summary>
+    /// A table that advances a checksum over one lane of zeros, by each of its four bytes. It joins the checksums of the lanes.
+    /// </summary>
     private static readonly uint[] s_afterLane = MakeTable();
 
     /// <summary>The checksum of <paramref name="data"/>.</summary>

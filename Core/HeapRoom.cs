@@ -4,8 +4,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Core;
 
 /// <summary>
-/// Tells the pools whether the heap has room for unused memory. They have no share of it: near its limit, they keep only a minimum. It
-/// measures after each full collection. Safe for concurrent use.
+/// Tells the pools whether the heap is near its limit, so that they then keep only a minimum of unused memory. It measures after each full
+/// garbage collection. Safe for concurrent use.
 /// </summary>
 internal sealed class HeapRoom
 {
@@ -26,7 +26,7 @@ internal sealed class HeapRoom
         _ = typeof(HeapRoom).IsCollectible ? null : new CollectionWatch(new WeakGCHandle<HeapRoom>(this));
     }
 
-    /// <summary>That of this process.</summary>
+    /// <summary>The instance for the heap of this process.</summary>
     public static HeapRoom Process { get; } = Of(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     /// <summary>Whether the heap is near its limit.</summary>
@@ -44,7 +44,10 @@ internal sealed class HeapRoom
         }
     }
 
-    /// <summary>Garbage that revives itself. It soon is in the oldest generation, so that only full collections finalize it.</summary>
+    /// <summary>
+    /// An unreferenced object whose finalizer measures the heap and registers itself again. It soon reaches the oldest generation, so only
+    /// full collections run it.
+    /// </summary>
     private sealed class CollectionWatch(WeakGCHandle<HeapRoom> room)
     {
         ~CollectionWatch() => Guard.Unowned.Run(static watch => watch.OnCollected(), this);

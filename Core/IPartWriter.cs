@@ -3,12 +3,15 @@ using System.ComponentModel;
 
 namespace Wetware.Core;
 
-/// <summary>Stores bytes, of which parts can have files of their own. Later writers refer to a part instead of writing it again.</summary>
+/// <summary>
+/// A writer that can store some ranges of its output (parts) as separate files. A later writer can refer to such a file instead of writing
+/// it again.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPartWriter : IBufferWriter<byte>
 {
     /// <summary>Appends a part without copying it.</summary>
-    /// <returns>False if the part is stored in another place. Then nothing was appended.</returns>
+    /// <returns>False if the part belongs to another store. Then nothing was appended.</returns>
     bool TryRefer(IStoredBytes part);
 
     /// <summary>Appends bytes as a new part.</summary>

@@ -2,20 +2,22 @@ using System.ComponentModel;
 
 namespace Wetware.Core;
 
-/// <summary>What the data of one cluster is to that of another (see <see cref="Lineage.To"/>), the most serious last.</summary>
+/// <summary>
+/// The relation of this cluster's data to another cluster's (see <see cref="Lineage.To"/>). The values are in ascending order of severity.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Kinship
 {
     /// <summary>Both are the same cluster, or one of them has no data yet.</summary>
     Same,
 
-    /// <summary>The other cluster holds nothing of a client, and ends.</summary>
+    /// <summary>No client has written to the other cluster, so it gives way to this one.</summary>
     Prevails,
 
     /// <summary>This cluster was recovered from the other one, and continues instead of it.</summary>
     Successor,
 
-    /// <summary>This cluster holds nothing of a client, and ends.</summary>
+    /// <summary>No client has written to this cluster, so it gives way to the other one.</summary>
     Yields,
 
     /// <summary>The other cluster was recovered from this one, and continues instead of it.</summary>

@@ -5,13 +5,13 @@ using System.Globalization;
 namespace Wetware.Core;
 
 /// <summary>
-/// Says from which cluster the replicated data of a node comes. A cluster gets a random id when it is founded, and another one when it is
-/// recovered from the data of a survivor. So two lineages tell which data continues, without other knowledge about the nodes. Immutable.
+/// Identifies the cluster from which a node's replicated data comes. A cluster gets a random id when it is founded, and a new one when it
+/// is recovered from a survivor's data. So when nodes of two clusters meet, their lineages alone decide which cluster continues. Immutable.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Lineage : IEquatable<Lineage>
 {
-    /// <summary>The ids that are kept. A cluster that was recovered more often no longer recognizes its oldest data.</summary>
+    /// <summary>The maximum number of ids. A cluster that was recovered more often no longer recognizes its oldest ancestors.</summary>
     public const int IdsMax = 8;
 
     /// <param name="ids">The id of the cluster, then those of the clusters from which it was recovered, the latest first.</param>

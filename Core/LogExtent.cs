@@ -1,6 +1,6 @@
 namespace Wetware.Core;
 
-/// <summary>A range of some bytes of which the write-ahead log has a durable copy.</summary>
+/// <summary>A range of a buffer whose bytes are also stored, durably, in the write-ahead log.</summary>
 /// <param name="Start">The start of the range.</param>
 /// <param name="Length">Its length.</param>
 /// <param name="Position">Where the copy is.</param>

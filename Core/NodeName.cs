@@ -10,7 +10,10 @@ public static class NodeName
 {
     internal const int Bits = 40;
 
-    /// <summary>The digits of an abbreviated name. Fewer match no node, because a mistyped path would often choose one.</summary>
+    /// <summary>
+    /// The minimum number of digits in an abbreviated name. Shorter text matches no node, because a mistyped word would too often match
+    /// one.
+    /// </summary>
     private const int DigitsMin = 4;
 
     /// <summary>Returns the name of a peer.</summary>

@@ -84,7 +84,7 @@ internal static class PackageVersions
         var context = AssemblyLoadContext.GetLoadContext(typeof(PackageVersions).Assembly) ?? AssemblyLoadContext.Default;
         var names = Names;
 
-        // ww ships its assemblies together, and loads the web server only if it serves HTTP.
+        // A bundled program such as ww has one version by construction. It skips this, which would load its web server without need.
         if (context == AssemblyLoadContext.Default && !(AppContext.TryGetSwitch("Wetware.IsBundled", out var isBundled) && isBundled))
         {
             LoadReferenced(names);
@@ -130,7 +130,7 @@ internal static class PackageVersions
         }
     }
 
-    /// <summary>A class of its own, so that the assemblies are read once, at the first check.</summary>
+    /// <summary>Caches the result. It is a separate class, so that the assemblies are read once, at the first check.</summary>
     private static class Application
     {
         public static readonly string? Mismatch = Compare(Find());

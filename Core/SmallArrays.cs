@@ -15,10 +15,12 @@ internal static class SmallArrays
     private const int BytesMin = 16;
     private const int Sizes = 11;
 
-    /// <summary>Kept arrays of one size. A busy connection has about as many calls open.</summary>
+    /// <summary>The maximum number of kept arrays of one size. A busy connection has about as many calls open.</summary>
     private const int CountMax = 4096;
 
-    /// <summary>Bytes of the kept arrays of one size, and the same while the heap is near its limit.</summary>
+    /// <summary>
+    /// The maximum bytes of kept arrays of one size. <see cref="TightBytesMax"/> applies while the heap is near its limit.
+    /// </summary>
     private const int KeptBytesMax = 8 << 20;
     private const int TightBytesMax = 512 << 10;
 
@@ -70,7 +72,7 @@ internal static class SmallArrays
         {
             while (shelf.TryTake() is not null)
             {
-                // Taking it is enough.
+                // The array is dropped, and so becomes garbage.
             }
         }
     }

@@ -7,12 +7,12 @@ namespace Wetware.Core;
 /// <summary>Marks spans and metrics as failed, with an <c>error.type</c> from a small set of words.</summary>
 internal static class SpanErrors
 {
-    /// <summary>The word for a value of an enum: <c>lease_lost</c>.</summary>
+    /// <summary>The <c>error.type</c> for an enum value: its name in snake case, such as <c>lease_lost</c>.</summary>
     public static string Word<T>(T value)
         where T : struct, Enum =>
         Words<T>.Known.GetOrAdd(value, static value => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString()));
 
-    /// <summary>The word for an exception.</summary>
+    /// <summary>The <c>error.type</c> for an exception: "canceled", its failure reason, or its type name.</summary>
     public static string Word(Exception failure) =>
         failure switch
         {
@@ -23,7 +23,7 @@ internal static class SpanErrors
 
     /// <summary>Marks a span as failed.</summary>
     /// <param name="span">The span; null if it is not recorded.</param>
-    /// <param name="type">The word.</param>
+    /// <param name="type">The <c>error.type</c>.</param>
     /// <param name="reason">A sentence, for people.</param>
     public static void Fail(this Activity? span, string type, string? reason = null)
     {

@@ -20,7 +20,7 @@ public struct TokenBucket
     private readonly long _tokensPerSecond;
     private readonly long _levelMax;
 
-    // One unit is what a rate of one token per second adds in a tick. Below zero, callers of Take have to wait.
+    // The tokens in the bucket, times the ticks in a second. It is negative while callers of Take have borrowed tokens.
     private long _level;
     private TimeSpan _at;
 
@@ -62,7 +62,10 @@ public struct TokenBucket
     /// <returns>How long the caller must wait before it continues.</returns>
     public TimeSpan Take(long tokens, TimeSpan now) => Reserve(WithinCapacity(tokens), now, TimeSpan.MaxValue);
 
-    /// <summary>Takes any number of tokens in advance. The debt that would take longer than the longest wait is forgiven.</summary>
+    /// <summary>
+    /// Takes any number of tokens in advance, and returns how long the caller must wait. The debt is capped, so that the wait is at most
+    /// <c>waitMax</c>.
+    /// </summary>
     internal TimeSpan Reserve(long tokens, TimeSpan now, TimeSpan waitMax)
     {
         Fill(now);

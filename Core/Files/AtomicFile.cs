@@ -29,7 +29,7 @@ internal static class AtomicFile
         }
         catch (ArgumentOutOfRangeException failure)
         {
-            // The base library's exception if the system limits the size of files.
+            // .NET throws this when the write exceeds the system's limit on the size of files.
             throw new IOException($"{temporary} cannot grow: {failure.Message}", failure);
         }
         finally

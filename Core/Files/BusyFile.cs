@@ -1,11 +1,12 @@
 namespace Wetware.Core.Files;
 
 /// <summary>
-/// Windows refuses to replace a file that is open, and often to rename or delete it. Virus scanners and indexers open new files briefly.
+/// Retries changes of files on Windows, which often refuses to replace, rename or delete an open file. Virus scanners and indexers open new
+/// files briefly.
 /// </summary>
 internal static class BusyFile
 {
-    /// <summary>After this many, two seconds in all, the refusal is an error.</summary>
+    /// <summary>The number of attempts, two seconds in all, after which the refusal is thrown.</summary>
     private const int AttemptsMax = 100;
 
     private const int PauseMilliseconds = 20;

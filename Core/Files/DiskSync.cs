@@ -105,7 +105,7 @@ internal static unsafe partial class DiskSync
         BusyFile.Change(() => File.Move(from, to, overwrite: true));
         if (OperatingSystem.IsWindows())
         {
-            // Folders are not synced there. The sync of a file includes its metadata.
+            // Windows cannot sync a folder. Syncing the file includes its metadata, and so its new name.
             BusyFile.Change(() =>
             {
                 using var file = File.OpenHandle(to, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
@@ -136,7 +136,10 @@ internal static unsafe partial class DiskSync
         return error;
     }
 
-    /// <summary>On macOS, fsync leaves the data in the drive's cache. Network file systems have nothing better.</summary>
+    /// <summary>
+    /// Syncs with F_FULLFSYNC, because fsync on macOS leaves the data in the drive's cache. Falls back to fsync where that is unsupported,
+    /// as on network file systems.
+    /// </summary>
     private static int FullSync(SafeFileHandle file) =>
         Fcntl(file, FullSyncMac) != -1 ? 0
         : Marshal.GetLastPInvokeError() is NotSupportedMac or InappropriateMac or Invalid ? Call(Exports.FSync, file)
@@ -174,7 +177,10 @@ internal static unsafe partial class DiskSync
     [return: MarshalAs(UnmanagedType.Bool)]
     private static partial bool FlushFileBuffers(SafeFileHandle file);
 
-    /// <summary>The functions as a C program finds them. An import from "libc" would bypass a preloaded library.</summary>
+    /// <summary>
+    /// The sync functions, looked up in the whole process, so that a preloaded library can replace them. An import from "libc" would bypass
+    /// it.
+    /// </summary>
     private static class Exports
     {
         public static readonly nint FSync = Find("fsync");

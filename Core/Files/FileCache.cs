@@ -23,7 +23,7 @@ internal static partial class FileCache
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The read that follows says why.
+            // Ignored: the caller's next read of the file fails with the same error.
         }
     }
 

@@ -66,7 +66,9 @@ internal static class Idna
             : null;
     }
 
-    /// <summary>UTS 46, section 4.1, and RFC 5892, appendix A.</summary>
+    /// <summary>
+    /// Whether a label has only valid characters, and joiners only where they are allowed (UTS 46, section 4.1, and RFC 5892, appendix A).
+    /// </summary>
     private static bool IsValid(List<int> label)
     {
         var characters = label.ConvertAll(HostCharacter.Of);
@@ -86,7 +88,9 @@ internal static class Idna
         label[..at].FindLast(one => one.Joining != 'T').Joining is 'L' or 'D'
         && label[(at + 1)..].Find(one => one.Joining != 'T').Joining is 'R' or 'D';
 
-    /// <summary>RFC 5893, section 2.</summary>
+    /// <summary>
+    /// Whether a label, given by the bidirectional classes of its characters, satisfies the Bidi rule (RFC 5893, section 2).
+    /// </summary>
     private static bool KeepsBidiRule(string classes)
     {
         var label = classes.AsSpan().TrimEnd('M');

@@ -56,7 +56,9 @@ internal static class Nfc
         into.Insert(at, (point, order));
     }
 
-    /// <summary>The composite, or 0. Hangul syllables are computed (Unicode, section 3.12).</summary>
+    /// <summary>
+    /// The code point that two code points compose into; 0 if there is none. Hangul syllables are computed (Unicode, section 3.12).
+    /// </summary>
     private static int Compose(int first, int second) =>
         (first, second) switch
         {

@@ -88,7 +88,7 @@ internal static class Punycode
 
     private static int Threshold(int step, int bias) => Math.Clamp(step - bias, 1, 26);
 
-    /// <summary>The next bias (section 6.1, with the parameters of section 5).</summary>
+    /// <summary>Computes the bias with which the next delta is encoded (RFC 3492, section 6.1, with the parameters of section 5).</summary>
     private static int Adapt(long delta, int points, bool isFirst)
     {
         Invariant.Check(delta >= 0 && points > 0);

@@ -18,7 +18,7 @@ internal sealed class CertificateFields
 
     private readonly ReadOnlyMemory<byte> _signed;
 
-    /// <summary>Null unless it is ECDSA with SHA-256.</summary>
+    /// <summary>The certificate's signature; null unless it is ECDSA with SHA-256.</summary>
     private readonly byte[]? _signature;
 
     /// <summary>Parses a certificate, and verifies nothing.</summary>
@@ -40,7 +40,7 @@ internal sealed class CertificateFields
             _ = body.ReadEncodedValue();
         }
 
-        // The serial number, the algorithm again, and the issuer.
+        // Skips the serial number, the repeated algorithm, and the issuer.
         _ = (body.ReadEncodedValue(), body.ReadSequence(), body.ReadSequence());
         var validity = body.ReadSequence();
         (NotBefore, NotAfter) = (ReadTime(validity), ReadTime(validity));
@@ -80,7 +80,8 @@ internal sealed class CertificateFields
                 body.WriteInteger(2);
             }
 
-            // Each certificate has a new key, so this number is random. Its first byte keeps it positive and minimal.
+            // The serial number is a hash of the certificate's new key, and so is random. The leading 1 keeps its encoding positive and
+            // minimal.
             body.WriteInteger([1, .. SHA256.HashData(key.Point).AsSpan(0, SerialBytes)]);
             WriteAlgorithm(body);
             WriteName(body);

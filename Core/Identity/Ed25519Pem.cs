@@ -8,7 +8,7 @@ internal static class Ed25519Pem
 {
     private const string Label = "PRIVATE KEY";
 
-    /// <summary>Everything before the key is constant.</summary>
+    /// <summary>The DER bytes before the 32-byte seed, which are the same for every key.</summary>
     private static ReadOnlySpan<byte> Head =>
         [0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04, 0x20];
 
@@ -18,7 +18,7 @@ internal static class Ed25519Pem
         return PemEncoding.WriteString(Label, [.. Head, .. seed]) + "\n";
     }
 
-    /// <summary>Returns false if the text is anything else.</summary>
+    /// <summary>Reads the seed of an Ed25519 private key from PEM text. Returns false for any other text.</summary>
     internal static bool TryRead(string pem, [NotNullWhen(true)] out byte[]? seed)
     {
         seed = null;

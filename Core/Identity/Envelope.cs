@@ -101,8 +101,8 @@ public sealed class Envelope
     }
 
     /// <summary>
-    /// Appends data to an envelope, for example a certificate. The signature does not cover the data, so it must prove itself. Protobuf
-    /// readers that do not know the data skip it.
+    /// Appends data to an envelope, for example a certificate. The signature does not cover the data, so the receiver must verify it
+    /// separately. Protobuf readers that do not know the field skip it.
     /// </summary>
     public static byte[] Attach(ReadOnlySpan<byte> envelope, ReadOnlySpan<byte> companion)
     {

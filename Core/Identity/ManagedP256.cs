@@ -16,7 +16,8 @@ internal sealed class ManagedP256 : P256Provider
 {
     private readonly ECDomainParameters _domain = new(CustomNamedCurves.GetByName("secp256r1"));
 
-    // Without a static constructor, the runtime may create the instance as soon as it compiles a method that mentions it.
+    // The static constructor delays loading BouncyCastle. Without it, the runtime may create the instance as soon as it compiles a method
+    // that mentions it.
     static ManagedP256() => Instance = new ManagedP256();
 
     private ManagedP256() { }
@@ -61,7 +62,7 @@ internal sealed class ManagedP256 : P256Provider
             new FixedPointCombMultiplier().Multiply(_domain.G, number).GetEncoded(compressed: false)[1..]
         );
 
-    /// <summary>Null if the point is not on the curve.</summary>
+    /// <summary>Decodes a public key; null if the point is not on the curve.</summary>
     private ECPublicKeyParameters? PublicOf(ReadOnlySpan<byte> point)
     {
         try
@@ -75,7 +76,7 @@ internal sealed class ManagedP256 : P256Provider
         }
     }
 
-    /// <summary>Safe for concurrent use.</summary>
+    /// <summary>A private key in BouncyCastle's form. Safe for concurrent use.</summary>
     private sealed class Key(ManagedP256 provider, ECPrivateKeyParameters key, byte[] own) : P256Key
     {
         private ECPrivateKeyParameters? _key = key;
@@ -90,7 +91,7 @@ internal sealed class ManagedP256 : P256Provider
 
         public override P256Key Copy() => new Key(provider, Private, own);
 
-        /// <summary>The nonce follows from the key and the message (RFC 6979).</summary>
+        /// <summary>Signs deterministically: the nonce is derived from the key and the message (RFC 6979).</summary>
         public override byte[] Sign(ReadOnlySpan<byte> message)
         {
             var signer = new ECDsaSigner(new HMacDsaKCalculator(new Sha256Digest()));

@@ -105,7 +105,7 @@ public sealed class MembershipCertificate
         return certificate is not null;
     }
 
-    /// <summary>Parses a certificate of any authority, for people. The caller must not trust it.</summary>
+    /// <summary>Parses a certificate of any authority, to display it. The caller must not trust it.</summary>
     /// <param name="bytes">The bytes, which may come from an untrusted source.</param>
     /// <param name="ns">The cluster's name.</param>
     /// <param name="certificate">The content of the certificate.</param>

@@ -21,7 +21,9 @@ internal static class P256Pem
     private static Asn1Tag CurveTag => new(TagClass.ContextSpecific, 0, isConstructed: true);
     private static Asn1Tag PointTag => new(TagClass.ContextSpecific, 1, isConstructed: true);
 
-    /// <summary>All fields have fixed lengths, so the DER around the number and the point is constant.</summary>
+    /// <summary>
+    /// Writes a key as PKCS #8 PEM. All fields have fixed lengths, so the DER around the private number and the point is constant.
+    /// </summary>
     internal static string Write(P256Key key)
     {
         var scalar = key.ExportScalar();

@@ -8,7 +8,7 @@ internal abstract class P256Provider
 
     private static readonly string s_chosen = Environment.GetEnvironmentVariable(Variable) ?? "";
 
-    /// <summary>Never <see cref="CryptoProvider.Auto"/>.</summary>
+    /// <summary>Which provider this is; never <see cref="CryptoProvider.Auto"/>.</summary>
     public abstract CryptoProvider Kind { get; }
 
     /// <summary>The provider for an option.</summary>
@@ -21,7 +21,10 @@ internal abstract class P256Provider
             _ => throw new WetwareOptionsException("Crypto is auto, system or managed"),
         };
 
-    /// <summary>Only Linux has TLS 1.3 for servers with a key that stays in memory.</summary>
+    /// <summary>
+    /// Resolves <see cref="CryptoProvider.Auto"/>. The default is the system's library only on Linux, which alone supports TLS 1.3 servers
+    /// with a key that stays in memory.
+    /// </summary>
     /// <param name="variable">The value of the environment variable.</param>
     /// <param name="isLinux">Whether the system is Linux.</param>
     /// <exception cref="WetwareOptionsException">The value names no provider.</exception>

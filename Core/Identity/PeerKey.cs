@@ -5,7 +5,9 @@ namespace Wetware.Core.Identity;
 /// </summary>
 public sealed class PeerKey : IDisposable
 {
-    /// <summary>An ECDSA key, or for Ed25519 the key on P-256 that follows from it. That one only agrees on secrets.</summary>
+    /// <summary>
+    /// The peer's ECDSA key. For an Ed25519 peer, it is a P-256 key derived from the seed, which is only used for key agreement.
+    /// </summary>
     private readonly P256Key _key;
 
     /// <summary>The Ed25519 key; null for ECDSA.</summary>
@@ -14,7 +16,8 @@ public sealed class PeerKey : IDisposable
 
     private PeerKey(P256Key key, byte[]? seed, Membership membership)
     {
-        // Nodes and clients up to 0.6.3 do not check their packages, but each of them loads a key when it starts.
+        // The check of package versions is here because every node and client loads a key at its start, also those up to 0.6.3, which have
+        // no check of their own.
         PackageVersions.RequireSame();
         (_key, _seed, _membership) = (key, seed, membership);
         Public = seed is null ? PublicKey.FromEcdsa(key) : PublicKey.FromEd25519(Curves.PublicOfEd25519(seed));

@@ -6,7 +6,7 @@ namespace Wetware.Core.Multiformats;
 /// </summary>
 public static class Multihash
 {
-    /// <summary>The code of "no hash": the digest is the value itself.</summary>
+    /// <summary>The code of the identity hash, whose digest is the value itself.</summary>
     public const byte Identity = 0x00;
 
     /// <summary>The code of SHA-256.</summary>

@@ -110,7 +110,10 @@ internal static class AddressText
         : ip.AddressFamily == AddressFamily.InterNetworkV6 || ip.ToString() == host ? ip
         : null;
 
-    /// <summary>A name that ends in a number is a mistyped IP address, which a resolver would complete in its own way.</summary>
+    /// <summary>
+    /// Whether a host is a valid DNS name. One that ends in a number is refused as a mistyped IP address, which a resolver might complete
+    /// in its own way.
+    /// </summary>
     private static bool IsName(string host) =>
         host.Length <= 253
         && (host.EndsWith('.') ? host[..^1] : host).Split('.') is var labels
@@ -120,7 +123,7 @@ internal static class AddressText
         && !labels[^1].All(char.IsAsciiDigit)
         && !IPAddress.TryParse(host, out _);
 
-    /// <summary>Peer ids and paths keep their case.</summary>
+    /// <summary>Converts the protocol names of a multiaddr to lower case. Values, such as peer ids and paths, keep their case.</summary>
     private static string WithLowerProtocols(string text)
     {
         var parts = text.Split('/');

@@ -28,7 +28,7 @@ internal static class DateText
 
     /// <summary>Reads a date, a time of today, or the time that has passed since then: <c>5m</c> or <c>5m ago</c>.</summary>
     /// <param name="text">The text from the user.</param>
-    /// <param name="now">The end of an age.</param>
+    /// <param name="now">The current time, from which an age such as <c>5m</c> is subtracted.</param>
     /// <param name="zone">The zone of a date that names none: <c>AssumeLocal</c> or <c>AssumeUniversal</c>.</param>
     /// <exception cref="ValueException">The text is none of these, or can mean several.</exception>
     public static DateTimeOffset ParseMoment(string text, DateTimeOffset now, DateTimeStyles zone)
@@ -54,7 +54,7 @@ internal static class DateText
         }
         catch (ValueException failure)
         {
-            // The framework would find a date in "1,5".
+            // Text that is nearly a duration gets that error. Otherwise .NET's date parser would accept it: it reads "1,5" as a date.
             if (failure.Advice.Length > 0)
             {
                 var advice = age.All(char.IsAsciiDigit) ? $"for Unix time, write @{age}" : failure.Advice[2..];

@@ -47,7 +47,10 @@ internal static class DurationText
             ? (time.Ticks / ticks).ToString(CultureInfo.InvariantCulture) + name
             : ((decimal)time.Ticks / TimeSpan.TicksPerSecond).ToString("0.#######", CultureInfo.InvariantCulture) + "s";
 
-    /// <summary>The units must fall, so that a typing error such as 1m30m is noticed.</summary>
+    /// <summary>
+    /// Reads a duration such as 1h30m, in ticks. Each unit must be smaller than the one before, so that a typing error such as 1m30m is
+    /// refused.
+    /// </summary>
     private static long ReadUnits(ReadOnlySpan<char> rest, long bare, string text)
     {
         var (sum, last) = (0m, long.MaxValue);
@@ -88,7 +91,7 @@ internal static class DurationText
 
     private static long ReadClock(string clock, string text)
     {
-        // The framework reads 48:00:00 as 48 days.
+        // Hours, minutes and seconds are parsed here, because .NET would read 48:00:00 as 48 days.
         if (clock.Split(':') is [var hours, { Length: 1 or 2 } minutes, var seconds] && !hours.Contains('.', StringComparison.Ordinal))
         {
             return
@@ -110,7 +113,9 @@ internal static class DurationText
             );
     }
 
-    /// <summary>Before the T, an M stands for months.</summary>
+    /// <summary>
+    /// Reads an ISO 8601 duration after its P, in ticks. An M before the T means months, which vary in length and are refused.
+    /// </summary>
     private static long ReadIso(string iso, string text)
     {
         var (date, time) = iso.Split('T') is [var before, [_, ..] after] ? (before, after) : (iso, "");

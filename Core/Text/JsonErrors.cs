@@ -6,7 +6,7 @@ namespace Wetware.Core.Text;
 /// <summary>Explains an error in JSON to the author of the text. The framework counts lines from 0, and gives advice to programmers.</summary>
 internal static class JsonErrors
 {
-    /// <summary>"line 2: the JSON object contains a trailing comma".</summary>
+    /// <summary>Returns text such as "line 2: the JSON object contains a trailing comma".</summary>
     public static string Explain(JsonException failure)
     {
         string[] ends = [" Path: ", " LineNumber: ", " at the end which is not supported in this mode"];

@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace Wetware.Core.Text;
 
-/// <summary>Puts limits into words and units. The name of a limit tells its unit, and is itself only for programs.</summary>
+/// <summary>
+/// Formats limits for people. The unit is taken from the limit's name, such as PayloadBytesMax, and the name itself is not shown.
+/// </summary>
 internal static class LimitText
 {
-    /// <summary>"the key has 1,025 bytes; the limit is 1,024".</summary>
+    /// <summary>Returns text such as "the key has 1,025 bytes; the limit is 1,024".</summary>
     /// <param name="what">What exceeds the limit, such as "a key".</param>
     /// <param name="actual">Its amount, in the unit of the limit.</param>
     /// <param name="limit">The limit.</param>
@@ -17,7 +19,7 @@ internal static class LimitText
             : $"{what} is {Amount(limit with { Value = actual })}; the limit is {Amount(limit)}";
     }
 
-    /// <summary>"the limit on table elements is 1,000", for a limit whose name is TableElementsMax.</summary>
+    /// <summary>Returns text such as "the limit on table elements is 1,000", for a limit whose name is TableElementsMax.</summary>
     public static string Named(string name, long value)
     {
         var words = string.Concat(

@@ -13,7 +13,7 @@ internal readonly record struct Quantity(string Number, string Unit)
 
     private static readonly SearchValues<char> s_numberCharacters = SearchValues.Create("0123456789.,_");
 
-    /// <summary>Separators of thousands that no country uses before a fraction: spaces, also non-breaking and thin ones, and apostrophes.</summary>
+    /// <summary>Thousands separators that are never a decimal mark: spaces, also non-breaking and thin ones, and apostrophes.</summary>
     private static readonly SearchValues<char> s_spaces = SearchValues.Create(" \u00a0\u2009\u202f'\u2019");
 
     /// <summary>Removes white space and the sign from a text.</summary>
@@ -93,7 +93,7 @@ internal readonly record struct Quantity(string Number, string Unit)
         var groups = (point < 0 ? number : number[..point]).Split(',');
         if (!number.Contains(',', StringComparison.Ordinal))
         {
-            // A whole number with three decimals comes from a country that separates thousands with points.
+            // For a unit without fractions, "1.500" probably uses the point as a thousands separator. It is refused with advice.
             var isPointed = isIndivisible && number.Split('.') is [_, _, ..] pieces && AreThousands(pieces);
             advice = isPointed ? $"leave out separators of thousands: {number.Replace(".", "", StringComparison.Ordinal)}" : null;
             return isPointed ? null : number;
@@ -113,7 +113,7 @@ internal readonly record struct Quantity(string Number, string Unit)
         return null;
     }
 
-    /// <summary>The end of the groups in "1 000 000".</summary>
+    /// <summary>Finds the end of a number whose groups are separated by spaces, as in "1 000 000".</summary>
     /// <param name="text">Starts with the number.</param>
     /// <param name="end">The end of its first group.</param>
     private static int SpacedEnd(ReadOnlySpan<char> text, int end)
@@ -132,7 +132,7 @@ internal readonly record struct Quantity(string Number, string Unit)
         return end;
     }
 
-    /// <summary>In India, the groups before the last one have two digits: 10,00,000.</summary>
+    /// <summary>Whether digit groups form valid thousands: 1,000,000, or the Indian 10,00,000.</summary>
     private static bool AreThousands(string[] groups) =>
         groups is [[not '0', ..] and { Length: <= 3 } first, .. var middle, { Length: 3 }]
         && (middle.All(static group => group.Length == 3) || (first.Length <= 2 && middle.All(static group => group.Length == 2)))

@@ -34,7 +34,8 @@ internal static class SizeText
                 ? $"write {number}{letter}B for powers of 1,000, or {number}{letter}iB for powers of 1,024"
                 : null;
 
-        // 1,024MiB has one reading, because 1.024 MiB is no whole number of bytes. 1,500MiB has two.
+        // A comma can separate thousands or a fraction. "1,024MiB" is accepted as 1024 MiB, because 1.024 MiB is no whole number of bytes.
+        // "1,500MiB" could be either, and is refused.
         var asFraction =
             number.Split(',') is [var whole, { Length: 3 } thousandths] && factor > 1
                 ? new Quantity($"{whole}.{thousandths}", "").Times(factor, isIndivisible: false, out _)

@@ -15,7 +15,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// <summary>The number of requests that wait for a batch. For <see cref="TryAdmit"/>.</summary>
     protected int Waiting => _waiting.Count;
 
-    /// <summary>Their size, by <see cref="SizeOf"/>.</summary>
+    /// <summary>The total size of the waiting requests, by <see cref="SizeOf"/>.</summary>
     protected long WaitingBytes { get; private set; }
 
     protected void Add(T request)

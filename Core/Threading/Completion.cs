@@ -16,7 +16,7 @@ internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IWorkItem
     /// <summary>The result of this use. Take it before the result can be set, and await it once.</summary>
     public ValueTask<T> Task => new(this, _core.Version);
 
-    /// <summary>The same without the value.</summary>
+    /// <summary>Like <see cref="Task"/>, for a waiter that needs no value.</summary>
     public ValueTask Done => new(this, _core.Version);
 
     /// <summary>Whether the waiter has begun to wait. If not, it will find the result without a change of threads.</summary>
@@ -48,7 +48,7 @@ internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IWorkItem
     {
         if (GetStatus(token) == ValueTaskSourceStatus.Pending)
         {
-            // Programs block on the tasks of public methods, as they can on those of any async method.
+            // The caller is blocking on an unfinished task. That works with any async method, so it must work with these pooled ones too.
             return new ValueTask<T>(this, token).AsTask().GetAwaiter().GetResult();
         }
 

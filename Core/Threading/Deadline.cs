@@ -17,7 +17,9 @@ internal readonly struct Deadline : IDisposable
         _link = cancellationToken.Cancels(_source);
     }
 
-    /// <summary>Valid until the disposal. Work that outlives it must have seen the token canceled, or must not use it any more.</summary>
+    /// <summary>
+    /// The token. Its source is reused after the disposal, so work that continues must not use the token unless it was canceled.
+    /// </summary>
     public CancellationToken Token => _source.Token;
 
     public bool IsOver => _source.IsCancellationRequested;

@@ -98,7 +98,7 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
         }
     }
 
-    /// <returns>False if the waiter has been admitted.</returns>
+    /// <returns>Whether the waiter was still queued. False if it has been admitted already.</returns>
     private bool Withdraw(TKey key, LinkedListNode<Waiter> waiter)
     {
         lock (_lock)

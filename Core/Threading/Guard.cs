@@ -1,9 +1,9 @@
 namespace Wetware.Core.Threading;
 
 /// <summary>
-/// Starts the library's threads, timers, work items and cancellation callbacks. Nothing of the host is on their stacks, so an exception in
-/// one would end the process. The guard gives it to the owner of the code instead, which fails alone: a connection, or a node.
-/// Safe for concurrent use.
+/// Starts the library's threads, timers, work items and cancellation callbacks, and catches their exceptions. No code of the host
+/// application is on those stacks, so an exception would otherwise end the process. Instead, only the owner of the code fails: a
+/// connection, or a node. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// The methods here allocate. Hot paths use <see cref="IWorkItem"/>, <see cref="GuardedCancellation{T}"/> and
@@ -63,7 +63,9 @@ internal sealed class Guard(Action<Exception> fail)
     public Thread CreateThread(string name, Action body, int stackBytes = 0) =>
         new(() => Run(body), stackBytes) { IsBackground = true, Name = name };
 
-    /// <summary>Returns a timer that is stopped. So it cannot fire before its owner has stored it, and is complete.</summary>
+    /// <summary>
+    /// Returns a timer that is not running yet, so that it cannot fire before its owner has stored it and is fully constructed.
+    /// </summary>
     public ITimer CreateTimer(TimeProvider time, Action tick) =>
         time.CreateTimer(_ => Run(tick), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 

@@ -88,7 +88,9 @@ internal sealed class ObjectPool<T>(int countMax)
         }
     }
 
-    /// <summary>An array of references would check the type at each store, which reads the object.</summary>
+    /// <summary>
+    /// Wraps a pooled object in a struct. Each store into an array of references would check the object's type, which costs a memory read.
+    /// </summary>
     private readonly record struct Slot(T? Item);
 
     [InlineArray(OwnMax)]

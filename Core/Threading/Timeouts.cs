@@ -17,11 +17,11 @@ internal static class Timeouts
         return source;
     }
 
-    /// <summary>The same, by a given clock.</summary>
+    /// <summary>A new source that is canceled with the token, or after a time on the given clock. The caller disposes it.</summary>
     public static CancellationTokenSource WithTimeout(this CancellationToken token, TimeSpan timeout, TimeProvider time) =>
         new Linked(timeout, time, token);
 
-    /// <summary>The base library links only sources that use the system's clock.</summary>
+    /// <summary>A linked source with its own clock. The linked sources of .NET always use the system's clock.</summary>
     private sealed class Linked : CancellationTokenSource
     {
         private readonly CancellationTokenRegistration _link;

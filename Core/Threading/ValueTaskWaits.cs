@@ -89,7 +89,7 @@ internal static class ValueTaskWaits
                 return;
             }
 
-            // A callback that has begun must not find the next use.
+            // The object is reused only if the cancellation callback can no longer run. Otherwise it could cancel the next use.
             _isReusable = _registration.Unregister();
             try
             {
