@@ -4,13 +4,13 @@ namespace Wetware.Raft;
 public static class Limits
 {
     /// <summary>
-    /// Parts of one configuration change. A group has a handful of members; replacing all of the largest sensible one
-    /// needs twice its size.
+    /// The maximum number of single changes in one configuration change. A longer one is invalid. Replacing all members of a group takes
+    /// twice as many as it has members.
     /// </summary>
     public const int ConfChangePartsMax = 64;
 
     /// <summary>
-    /// Members of a group in all roles. It limits stack space. Groups are much smaller, because every write goes to every member.
+    /// The maximum number of members of a group, in all roles. A larger configuration is rejected. It bounds the use of the stack.
     /// </summary>
     public const int MembersMax = 64;
 
@@ -35,7 +35,8 @@ public static class Limits
     public const ulong UncommittedBytesDefault = 64 * MessageBytesDefault;
 
     /// <summary>
-    /// Terms that an election skips at most if a disk may be an older copy. So two leaders hardly ever have the same term.
+    /// The maximum number of terms that an election skips if a voter's disk may be an older copy. The skip is random, so the new term is
+    /// very unlikely to be one that already had a leader.
     /// </summary>
     public const ulong TermsSkippedMax = 1_000_000;
 

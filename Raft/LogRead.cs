@@ -3,7 +3,7 @@ namespace Wetware.Raft;
 /// <summary>The result of a read from a log's storage.</summary>
 public enum LogRead : byte
 {
-    /// <summary>Done.</summary>
+    /// <summary>The read succeeded.</summary>
     Ok = 0,
 
     /// <summary>The index is before the first stored entry. A snapshot replaces it.</summary>

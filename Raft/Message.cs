@@ -16,12 +16,12 @@ public struct Message
     public bool Reject { get; set; }
 
     /// <summary>
-    /// Of an answer to a heartbeat: why the member's host cannot store entries, in its own numbers; zero if it can. Of a heartbeat: the
-    /// same for the leader and its majority. The core neither sets nor reads it.
+    /// A code of the host for a storage fault; zero if there is none. In an answer to a heartbeat, it is the follower's fault. In a
+    /// heartbeat, it is that of the leader or its majority. The core neither sets nor reads it.
     /// </summary>
     public byte Trouble { get; set; }
 
-    /// <summary>Of a follower's answer: what its host tells the leader's, in its own bits. The core neither sets nor reads it.</summary>
+    /// <summary>Flags that a follower's host passes to the leader's host in an answer. The core neither sets nor reads them.</summary>
     public byte Hints { get; set; }
 
     /// <summary>The recipient.</summary>
@@ -45,7 +45,10 @@ public struct Message
     /// <summary>The leader's commit index.</summary>
     public LogIndex Commit { get; set; }
 
-    /// <summary>In a rejection: the highest index at which the logs may still agree.</summary>
+    /// <summary>
+    /// In a rejection: the highest index at which the logs may still agree. In a MsgApp: the last index that the follower once acknowledged
+    /// and may have lost since, or zero.
+    /// </summary>
     public LogIndex RejectHint { get; set; }
 
     /// <summary>
@@ -54,9 +57,7 @@ public struct Message
     /// </summary>
     public ulong Context { get; set; }
 
-    /// <summary>
-    /// Of a heartbeat or a vote: what time it is for the sender's host, in its own units. The core neither sets nor reads it.
-    /// </summary>
+    /// <summary>In a heartbeat or a vote: the time of the sender's host, in the host's units. The core neither sets nor reads it.</summary>
     public ulong Time { get; set; }
 
     /// <summary>The entries of a batch, ascending and without gaps.</summary>
@@ -64,6 +65,26 @@ public struct Message
 
     /// <summary>The snapshot of a MsgSnap, or of an answer from the storage.</summary>
     public Snapshot? Snapshot { get; set; }
+
+    /// <summary>
+    /// In a MsgApp: the last index that the follower once acknowledged and may have lost since; zero if the leader suspects no loss. It is
+    /// stored in <see cref="RejectHint"/>.
+    /// </summary>
+    internal LogIndex AcknowledgedUpTo
+    {
+        readonly get => RejectHint;
+        set => RejectHint = value;
+    }
+
+    /// <summary>
+    /// In a forwarded MsgReadIndex: the term in which the follower asked; zero if the request does not confirm the leader. It is stored in
+    /// <see cref="Index"/>, because a forwarded message has no <see cref="Term"/>.
+    /// </summary>
+    internal Term AskedIn
+    {
+        readonly get => new(Index.Value);
+        set => Index = new(value.Value);
+    }
 
     /// <summary><see cref="Context"/> of a MsgAppResp that rejects an append because acknowledged entries were lost.</summary>
     public const ulong LostEntries = 1;

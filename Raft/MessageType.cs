@@ -23,7 +23,7 @@ public enum MessageType : byte
     /// <summary>Candidate to voter: asks for a vote.</summary>
     MsgVote = 5,
 
-    /// <summary>Voter to candidate.</summary>
+    /// <summary>Voter to candidate: grants or refuses the vote.</summary>
     MsgVoteResp = 6,
 
     /// <summary>Leader to follower: install this snapshot.</summary>
@@ -44,7 +44,7 @@ public enum MessageType : byte
     /// <summary>Local: the leader checks whether a quorum has been active.</summary>
     MsgCheckQuorum = 12,
 
-    /// <summary>Make From the leader.</summary>
+    /// <summary>Asks the leader to transfer its leadership to the member in From.</summary>
     MsgTransferLeader = 13,
 
     /// <summary>Leader to follower: campaign at once.</summary>
@@ -59,7 +59,7 @@ public enum MessageType : byte
     /// <summary>Pre-candidate to voter: asks whether it would get the vote.</summary>
     MsgPreVote = 17,
 
-    /// <summary>Voter to pre-candidate.</summary>
+    /// <summary>Voter to pre-candidate: says whether it would grant the vote.</summary>
     MsgPreVoteResp = 18,
 
     /// <summary>Local: persist; see <see cref="Ready"/>.</summary>

@@ -32,8 +32,8 @@ public sealed record RaftConfig
     public bool AlignHeartbeats { get; init; }
 
     /// <summary>
-    /// Whether a leader wants no answer to a message that only tells a new commit index, unless the follower lacks an entry. If the message
-    /// is lost, the next heartbeat has the index too.
+    /// Whether followers skip the answer to an append that only carries a new commit index, unless they reject it. If such an append is
+    /// lost, the next heartbeat repeats the index.
     /// </summary>
     public bool QuietCommits { get; init; }
 
@@ -50,16 +50,16 @@ public sealed record RaftConfig
     /// </summary>
     public bool AsyncStorageWrites { get; init; }
 
-    /// <summary>Bytes of entries in one message. 0 means one entry.</summary>
+    /// <summary>The maximum size of the entries in one message, in bytes. With 0, each message has one entry.</summary>
     public ulong MessageBytesMax { get; init; } = Limits.MessageBytesDefault;
 
-    /// <summary>Bytes of entries that are being applied. 0 means <see cref="MessageBytesMax"/>.</summary>
+    /// <summary>The maximum size of the entries that are handed out and not applied yet. 0 means <see cref="MessageBytesMax"/>.</summary>
     public ulong ApplyingBytesMax { get; init; }
 
     /// <summary>Payload bytes of uncommitted entries above which a leader drops proposals. 0 means no limit.</summary>
     public ulong UncommittedBytesMax { get; init; } = Limits.UncommittedBytesDefault;
 
-    /// <summary>Appends in flight to one follower.</summary>
+    /// <summary>The maximum number of unanswered appends to one follower. Further ones wait.</summary>
     public int InflightMessagesMax { get; init; } = Limits.InflightMessagesDefault;
 
     /// <summary>Payload bytes in flight to one follower; at least <see cref="MessageBytesMax"/>. 0 means no limit.</summary>
@@ -71,7 +71,7 @@ public sealed record RaftConfig
     /// </summary>
     public bool CheckQuorum { get; init; } = true;
 
-    /// <summary>Whether a node asks for a pre-vote before it starts an election in a new term (section 9.6).</summary>
+    /// <summary>Whether a node asks for a pre-vote before it starts an election in a new term (Ongaro 2014, section 9.6).</summary>
     public bool PreVote { get; init; } = true;
 
     /// <summary>How reads are made linearizable. <see cref="ReadMode.LeaseBased"/> requires <see cref="CheckQuorum"/>.</summary>
@@ -108,8 +108,8 @@ public sealed record RaftConfig
     public LogIndex LostUpTo { get; init; }
 
     /// <summary>
-    /// A term that none of those entries exceeds; zero if it is unknown. With it, the node does vote for a log that is at least as up to
-    /// date as its own can have been. So one sound member can lead, and repair a damaged majority.
+    /// An upper bound for the terms of the entries up to <see cref="LostUpTo"/>; zero if it is unknown. With it, the node does vote for a
+    /// log that is at least as up to date as its own can have been. So one undamaged member can lead, and repair a damaged majority.
     /// </summary>
     public Term LostTermMax { get; init; }
 
@@ -126,8 +126,8 @@ public sealed record RaftConfig
     public bool SkipsTerms { get; init; }
 
     /// <summary>
-    /// Whether a member that is the only voter waits for <see cref="RawNode.LeadAlone"/> or for a leader, because its disk may be a copy
-    /// from before others joined.
+    /// Whether a member that is the only voter in its stored configuration does not campaign until <see cref="RawNode.LeadAlone"/> is
+    /// called or it has followed a leader. Its disk may be a copy from before other voters joined.
     /// </summary>
     public bool WaitsAlone { get; init; }
 

@@ -230,8 +230,9 @@ public sealed class RawNode
     }
 
     /// <summary>
-    /// In place of stepping <see cref="Ready.AfterApply"/> of the last Ready: reports that only its first committed entries were applied.
-    /// Later Readys have the others again. A host uses it when entries take long, so that it can handle ticks and messages in between.
+    /// Reports that only the first committed entries of the last Ready were applied. Call it instead of stepping
+    /// <see cref="Ready.AfterApply"/>. Later Readys hand out the other entries again. So a host with slow entries can handle ticks and
+    /// messages in between.
     /// </summary>
     /// <param name="ready">The last Ready.</param>
     /// <param name="count">The number of applied entries. After 0, set <see cref="HoldsApply"/> until the first one can be applied.</param>

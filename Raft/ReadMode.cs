@@ -3,7 +3,9 @@ namespace Wetware.Raft;
 /// <summary>How a leader ensures that it still leads before it answers a request for a read index.</summary>
 public enum ReadMode : byte
 {
-    /// <summary>It sends a heartbeat round after the request, and waits for a quorum (Ongaro 2014, section 6.4). Needs no clock.</summary>
+    /// <summary>
+    /// The leader sends a heartbeat round after the request, and waits for a quorum (Ongaro 2014, section 6.4). Needs no clock.
+    /// </summary>
     Safe = 0,
 
     /// <summary>

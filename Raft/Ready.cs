@@ -75,7 +75,13 @@ public sealed class Ready
 
         var (hardState, softState) = (core.HardState, core.SoftState);
         SoftState = softState == shownSoftState ? null : softState;
-        HardState = hardState == shownHardState ? default : hardState;
+        HardState = default;
+        if (hardState != shownHardState)
+        {
+            CheckSuccessor(shownHardState, hardState);
+            HardState = hardState;
+        }
+
         Entries = TakeEntries(core);
         MustSync = Entries.Length > 0 || hardState != shownHardState with { Commit = hardState.Commit };
         (shownHardState, shownSoftState) = (hardState, softState);
@@ -101,7 +107,8 @@ public sealed class Ready
     }
 
     /// <summary>
-    /// Converts the asynchronous form to the synchronous one: messages that wait for storage are delivered by Advance instead.
+    /// Prepares this Ready for synchronous use. Messages that wait for storage join <see cref="Messages"/> if they go to other members.
+    /// Those for this node are collected for <see cref="RawNode.Advance"/>.
     /// </summary>
     internal void MakeSynchronous(List<Message> toAdvance, NodeId self)
     {
@@ -125,6 +132,13 @@ public sealed class Ready
         _isSynchronous = true;
     }
 
+    /// <summary>Checks a hard state before it is stored: term and commit index never decrease, and a vote stands for its term.</summary>
+    private static void CheckSuccessor(in HardState before, in HardState after)
+    {
+        Invariant.Check(after.Term >= before.Term && after.Commit >= before.Commit);
+        Invariant.Check(after.Term > before.Term || before.Vote == NodeId.None || after.Vote == before.Vote);
+    }
+
     private ReadOnlyMemory<Entry> TakeEntries(RaftCore core)
     {
         var unstable = core.Log.Unstable;
@@ -146,10 +160,17 @@ public sealed class Ready
     }
 
     /// <summary>
-    /// Adds a message that returns when all this is durable. It names the last entry of the whole unstable log, even if that was handed out
-    /// earlier, and the term. An answer from an older term is ignored, because the entry may have been replaced and restored while the
-    /// storage was still writing the replacement. So every term needs its own message.
+    /// Adds the message with which the host reports to the core that this Ready is durable. It names the last entry of the whole unstable
+    /// log, and the current term. The core ignores such a report from an older term, so each term needs its own.
     /// </summary>
+    /// <remarks>
+    /// Why a report from an older term is ignored:
+    /// 1. Node 2 starts to write index 5 of term 2.
+    /// 2. The leader of term 3 replaces that entry, and the leader of term 4 brings it back. Both writes wait behind the first.
+    /// 3. The first write reports "index 5 of term 2", which matches the log in memory again.
+    /// If the core then dropped its copy of the entry, it could read the entry of term 3 from the storage, which the second write puts
+    /// there.
+    /// </remarks>
     private void Attest(RaftCore core)
     {
         ref var message = ref _outbox.AddAfterAppend();

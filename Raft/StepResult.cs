@@ -3,19 +3,19 @@ namespace Wetware.Raft;
 /// <summary>The result of a message or request. Errors that other nodes can cause are results, never exceptions.</summary>
 public enum StepResult : byte
 {
-    /// <summary>It was accepted. Its effects, if any, are in the next <see cref="Ready"/>.</summary>
+    /// <summary>The message or request was accepted. Its effects, if any, are in the next <see cref="Ready"/>.</summary>
     Ok = 0,
 
     /// <summary>The proposal was dropped. It will never be in the log.</summary>
     ProposalDropped = 1,
 
-    /// <summary>It was ignored, because only this member may send a message of this type to itself.</summary>
+    /// <summary>The message was ignored, because only this member may send a message of this type to itself.</summary>
     LocalMessage = 2,
 
-    /// <summary>It was ignored, because the sender of the answer is not a member.</summary>
+    /// <summary>The message was ignored, because the sender of the answer is not a member.</summary>
     PeerNotFound = 3,
 
-    /// <summary>It was ignored, because it contradicts itself, or this log in a way that a correct peer cannot cause.</summary>
+    /// <summary>The message was ignored, because it contradicts itself, or this log in a way that a correct peer cannot cause.</summary>
     Malformed = 4,
 
     /// <summary>

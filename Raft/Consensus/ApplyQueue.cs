@@ -8,7 +8,8 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
     private ulong _bytes;
     private bool _isPaused;
 
-    // Lowered when the host returns entries, so that they are not read again and again. It doubles with each batch.
+    // The maximum number of entries in the next batch. It is lowered when the host applies only a part of a batch, so that the rest is not
+    // read again and again. It doubles with each batch.
     private ulong _countMax = int.MaxValue;
 
     /// <summary>
@@ -26,7 +27,7 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
     public bool HasNext(RaftLog log, bool allowUnstable) =>
         !_isPaused && !IsHeld && log.Unstable.Snapshot is null && Applying < Limit(log, allowUnstable);
 
-    /// <summary>Hands out the next entries as part of a buffer.</summary>
+    /// <summary>Appends the next committed entries to a buffer, marks them as being applied, and returns them.</summary>
     public ReadOnlyMemory<Entry> Take(RaftLog log, bool allowUnstable, EntryBuffer buffer)
     {
         if (!HasNext(log, allowUnstable))
@@ -60,7 +61,7 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
         _isPaused = _bytes >= bytesMax;
     }
 
-    /// <summary>Takes back the last batch from a position on.</summary>
+    /// <summary>Takes back the entries of the last batch from position <c>from</c> on, which the host has not applied.</summary>
     public void Return(ReadOnlySpan<Entry> batch, int from)
     {
         Invariant.Check(batch[^1].Index == Applying);
@@ -70,7 +71,7 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
         _countMax = Math.Max(1, 2 * (ulong)from);
     }
 
-    /// <summary>The size of entries for the limit.</summary>
+    /// <summary>The total encoded size of some entries, which counts against the limit on bytes being applied.</summary>
     public static ulong BytesOf(ReadOnlySpan<Entry> entries)
     {
         ulong bytes = 0;
@@ -91,9 +92,10 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
 
     private void Accept(ReadOnlySpan<Entry> entries, LogIndex limit)
     {
+        Invariant.Check(entries[0].Index == Applying.Next && entries[^1].Index <= limit);
         Applying = entries[^1].Index;
         _bytes += BytesOf(entries);
-        // If the limit cut the list, the next entry would exceed it.
+        // If committed entries remain, this batch was cut short. The next one waits until the host reports progress.
         _isPaused = _bytes >= bytesMax || Applying < limit;
     }
 }

@@ -28,7 +28,7 @@ internal static class Configuration
             : draft.Simple(change.Changes.AsSpan());
     }
 
-    /// <summary>Applies a stored configuration without knowledge about its members. Returns null, or why it is invalid.</summary>
+    /// <summary>Installs a stored configuration, and resets the progress of all members. Returns null, or why it is invalid.</summary>
     public static string? Restore(RaftCore core, ConfState config)
     {
         var draft = new ConfDraft(config);
@@ -54,7 +54,7 @@ internal static class Configuration
 
         if (core.Log.Matches(meta.Index, meta.Term))
         {
-            // The log already contains all of it. It now knows that the entries are committed.
+            // The log already has the snapshot's last entry, so it is kept. The snapshot only proves that this entry is committed.
             core.Log.CommitTo(meta.Index);
             return false;
         }
@@ -73,7 +73,7 @@ internal static class Configuration
         return Progress.ForNewMember(id, core.Log.LastIndex, core.Config.InflightMessagesMax, bytesMax);
     }
 
-    /// <summary>Called on a leader after the configuration has changed.</summary>
+    /// <summary>Adapts a leader to a new configuration: it steps down if it is no voter any more, or else counts the new quorum.</summary>
     private static void React(RaftCore core)
     {
         if (core.Role != Role.Leader)

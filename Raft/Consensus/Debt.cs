@@ -3,10 +3,18 @@ using Wetware.Core;
 namespace Wetware.Raft.Consensus;
 
 /// <summary>
-/// Acknowledged entries that this node has lost, according to its leader: its disk was replaced by an older copy, or lost writes that it
-/// had confirmed. Other members may rely on these entries. So until they are restored, this node does not campaign, and only votes for
-/// logs that contain them. It is a part of the hard state, because a restart does not restore them.
+/// The entries that this node has acknowledged and then lost, as its leader reported. That happens if its disk was replaced by an older
+/// copy, or dropped confirmed writes. Until it has them again, the node does not campaign, and votes only for logs that contain them. The
+/// debt is stored in the hard state, because a restart does not bring the entries back.
 /// </summary>
+/// <remarks>
+/// Example with voters 1, 2 and 3:
+/// 1. Node 1 leads term 2, and commits index 10 with node 2. The log of node 3 ends at index 7.
+/// 2. Node 2 restarts from a copy of its disk that ends at 7. A heartbeat of node 1 asks it to commit 10, so it owes index 10 of term 2.
+/// 3. Node 1 crashes before it has sent 8 to 10 again, and node 3 campaigns.
+/// The logs of nodes 2 and 3 are equal, so plain Raft would elect node 3, which would overwrite the committed entries 8 to 10. With the
+/// debt, node 2 refuses, and the group waits for node 1.
+/// </remarks>
 internal sealed class Debt
 {
     /// <summary>The index of the last lost entry; zero if none is lost.</summary>
@@ -15,16 +23,20 @@ internal sealed class Debt
     /// <summary>The term of the leader that reported the loss.</summary>
     public Term ClaimedIn { get; private set; }
 
-    /// <summary>Whether anything is owed.</summary>
+    /// <summary>Whether acknowledged entries are still missing.</summary>
     public bool IsOwed => UpTo > LogIndex.Zero;
 
     /// <summary>
-    /// Whether a log that ends so has all lost entries: it ends in an entry of the leader that reported them, at or behind the last of
-    /// them, or in an entry of a later leader. A vote for such a log breaks no promise. Without it, two voters could not elect a leader.
+    /// Whether a candidate's log, given by its last entry, contains all lost entries that can be committed. It does if that entry is from
+    /// the term of the report and at or after <see cref="UpTo"/>, or from a later term.
     /// </summary>
+    /// <remarks>
+    /// Refusing every candidate would be safe too, but could block the group for ever. With only voters 1 and 2, node 2 owes index 10 and
+    /// node 1 restarts. Node 1 needs the vote of node 2 to lead, and node 2 needs a leader to get its entries back.
+    /// </remarks>
     public bool IsHeldBy(LogIndex last, Term lastTerm) => !IsOwed || lastTerm > ClaimedIn || (lastTerm == ClaimedIn && last >= UpTo);
 
-    /// <summary>Called when a leader reports that this node has acknowledged everything up to an index.</summary>
+    /// <summary>Records that the leader of a term holds an acknowledgement from this node up to an index.</summary>
     public void Claim(LogIndex index, Term term)
     {
         if (index > UpTo || term > ClaimedIn)
@@ -34,10 +46,14 @@ internal sealed class Debt
     }
 
     /// <summary>
-    /// Called when the log agrees with the leader's up to an index. All entries are also restored if the log contains an entry from a later
-    /// leader: that leader was elected without this node's vote, by members that have all committed entries.
+    /// Clears the debt if the log agrees with the leader's up to <see cref="UpTo"/>, or up to an entry of a later term than the report.
     /// </summary>
-    /// <param name="index">Up to where the logs agree.</param>
+    /// <remarks>
+    /// The second case covers lost entries that were never committed. Node 2 owes index 10 of term 2, but only 8 was committed. The leader
+    /// of term 3 has replaced 9 and 10 by its own entry 9, and the group is idle. Node 2 would wait for an index 10 in vain. Every
+    /// committed entry of term 2 precedes the first entry of term 3, so node 2 has them all once it has entry 9.
+    /// </remarks>
+    /// <param name="index">The last index at which the logs are known to agree.</param>
     /// <param name="made">The term of the entry there.</param>
     public void Pay(LogIndex index, Term made)
     {

@@ -7,8 +7,13 @@ namespace Wetware.Raft.Consensus;
 internal static class Elections
 {
     /// <summary>Starts a campaign, unless this node leads, cannot lead, or may be about to apply a change of the voters.</summary>
+    /// <remarks>
+    /// A node applies its committed configuration changes before it campaigns. The voters are 1, 2 and 3. Entries 10 and 11 add nodes 4 and
+    /// 5, and node 1 has committed both but applied neither. It could win a term with node 2, as two of three, while node 3 wins the same
+    /// term with nodes 4 and 5, as three of five.
+    /// </remarks>
     /// <param name="core">The node.</param>
-    /// <param name="isTransfer">Whether the leader requested it. Then there is no pre-vote.</param>
+    /// <param name="isTransfer">Whether the leader is transferring its leadership to this node. Then there is no pre-vote.</param>
     public static void Hup(RaftCore core, bool isTransfer)
     {
         var (log, apply) = (core.Log, core.Apply);
@@ -52,8 +57,9 @@ internal static class Elections
             return;
         }
 
-        // Learners vote too: a promoted learner may not know of its promotion, and the candidate knows the voters. The answer has the term
-        // of the request. A pre-candidate has not entered that term yet, and would ignore an answer with an older one.
+        // Learners vote too: a promoted learner may not know of its promotion yet, and only the candidate decides whose votes count.
+        // A grant carries the term of the request. Node 1 in term 4 asks for a pre-vote for term 5, and node 2 is still in term 3. Node 1
+        // would drop an answer with term 3 as outdated.
         ref var grant = ref core.Send(answer, message.From);
         (grant.Term, grant.Context) = (message.Term, isPreVote && core.MayLackVotes ? Message.SkipTerms : 0);
         if (!isPreVote)
@@ -70,7 +76,7 @@ internal static class Elections
         switch (core.Tracker.TallyVotes())
         {
             case VoteResult.Won when core.Tracker.Find(core.Id) is not { IsLearner: false, IsWitness: false }:
-                // A refusal reported a committed entry, which removes this node.
+                // During the campaign, this node has learned of and applied a committed entry that takes its vote away.
                 core.BecomeFollower(core.Term, NodeId.None);
                 break;
             case VoteResult.Won when core.Role == Role.PreCandidate:
@@ -78,8 +84,11 @@ internal static class Elections
                 RequestVotes(core, MessageType.MsgVote, core.Term, isTransfer: false);
                 break;
             case VoteResult.Won when core.Tracker.Find(core.Id)!.Vote is null:
-                // Until its own vote is durable, a crash could make this node lead the same term again with other entries at the same
-                // indexes.
+                // A candidate leads only once its own vote is on disk. Otherwise:
+                // 1. Node 1 campaigns in term 5. Nodes 2 and 3 vote for it before its own disk has stored term 5.
+                // 2. It leads, sends entry 11 to node 2, and loses power.
+                // 3. It restarts in term 4, campaigns in term 5 again, and node 3 repeats its vote.
+                // 4. It appends another entry 11 in term 5. Node 2 takes that for the one it has, and the logs differ for ever.
                 break;
             case VoteResult.Won:
                 core.BecomeLeader();
@@ -91,11 +100,12 @@ internal static class Elections
         }
     }
 
-    /// <summary>
-    /// Adds the highest committed index to a refusal, if this node is no longer a voter. A removed leader steps down as soon as it knows
-    /// that its removal is committed, and may be the only one that knows. The others would still need its vote, and its log may stay longer
-    /// than theirs.
-    /// </summary>
+    /// <summary>Adds this node's commit index and its term to a refused vote, if this node is no longer a voter.</summary>
+    /// <remarks>
+    /// The voters are 1 and 2. Leader 1 proposes its own removal at index 10, and appends entry 11, which node 2 never gets. Node 2
+    /// acknowledges 10. Node 1 commits it and steps down before node 2 hears of the commit. Node 2 believes that it still needs the vote of
+    /// node 1, which refuses the shorter log for ever. From the refusal, node 2 learns that 10 is committed, and then leads alone.
+    /// </remarks>
     public static void ShareCommit(RaftCore core, ref Message refusal)
     {
         if (
@@ -109,8 +119,7 @@ internal static class Elections
     }
 
     /// <summary>
-    /// Applies the commit index from <see cref="ShareCommit"/>. If this log contains that entry, it contains everything before it, and all
-    /// of it is committed.
+    /// Commits up to the entry that a refused vote names as committed. If this log has that entry, it has the same entries before it.
     /// </summary>
     public static void LearnCommit(RaftCore core, in Message refusal)
     {
@@ -120,7 +129,9 @@ internal static class Elections
         }
     }
 
-    /// <summary>While a restarted member has no leader, it asks all voters in every tick where their logs end.</summary>
+    /// <summary>
+    /// Runs one tick of the roll call: while a restarted member has no leader, it asks all other voters where their logs end.
+    /// </summary>
     public static void AskAfterRestart(RaftCore core)
     {
         if (core.Leader != NodeId.None)
@@ -139,14 +150,16 @@ internal static class Elections
         }
     }
 
-    /// <summary>Answers the question of a restarted member, or handles the answer to this one's. Neither changes a term.</summary>
+    /// <summary>
+    /// Tells a restarted member where this log ends, or records such an answer from another member. Neither changes a term.
+    /// </summary>
     public static void HearRollCall(RaftCore core, in Message message)
     {
         if (message.Type == MessageType.MsgPreVote)
         {
             ref var answer = ref core.Send(MessageType.MsgPreVoteResp, message.From);
             (answer.Context, answer.Index, answer.LogTerm) = (Message.RollCall, core.Log.LastIndex, core.Log.LastTerm);
-            // With a leader, there is no election.
+            // A rejection tells the member that a leader is active, so it should wait for that leader's append.
             answer.Reject = core.Leader != NodeId.None && core.ElectionElapsed < core.Config.ElectionTicks;
         }
         else if (message.Reject)

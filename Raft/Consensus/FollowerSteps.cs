@@ -51,9 +51,9 @@ internal static class FollowerSteps
             return StepResult.Forked;
         }
 
-        if (message.RejectHint > log.Committed)
+        if (message.AcknowledgedUpTo > log.Committed)
         {
-            core.Debt.Claim(message.RejectHint, message.Term);
+            core.Debt.Claim(message.AcknowledgedUpTo, message.Term);
         }
 
         if (message.Index < log.Committed)
@@ -81,10 +81,11 @@ internal static class FollowerSteps
         }
     }
 
-    /// <summary>
-    /// Rejects an append, with a hint where the logs may still agree. Entries here with a higher term than the leader's previous entry
-    /// cannot be in the leader's log before it. So all entries of a term are skipped at once.
-    /// </summary>
+    /// <summary>Rejects an append, with a hint at the last index at which the logs may still agree.</summary>
+    /// <remarks>
+    /// The leader's append follows index 9 of term 2. This log has term 2 up to index 4, and term 3 from 5 to 9. Terms never decrease along
+    /// a log, so the leader has no entry of term 3 before 9. The hint is 4, which saves a round trip for each of 8 to 5.
+    /// </remarks>
     private static void RejectAppend(RaftCore core, in Message message)
     {
         var last = message.Index < core.Log.LastIndex ? message.Index : core.Log.LastIndex;
@@ -99,7 +100,8 @@ internal static class FollowerSteps
 
     private static void HandleHeartbeat(RaftCore core, in Message message)
     {
-        // An idle leader sends no append by itself. Until one ends the roll call, this member can neither lead nor vote.
+        // Only an append ends the roll call of a restarted member, and an idle leader sends none. So the member asks for one, although its
+        // log looks complete.
         var awaitsAppend = core.RollCall.IsOpen && message.Commit == core.Log.LastIndex;
         if (!awaitsAppend && (message.Commit <= core.Log.Committed || message.Commit <= core.Agreed))
         {
@@ -107,7 +109,7 @@ internal static class FollowerSteps
         }
         else
         {
-            // A leader only asks a follower to commit entries that the follower has acknowledged.
+            // A heartbeat only commits what this node has acknowledged. But this process has not compared those entries with the leader's.
             DoubtOwnLog(core, message);
         }
 
@@ -118,9 +120,16 @@ internal static class FollowerSteps
     }
 
     /// <summary>
-    /// Called when this node must commit entries that it acknowledged before a restart. First, the leader must confirm that the log still
-    /// agrees with its own. If the log does not reach that far, it has lost acknowledged entries.
+    /// Answers a heartbeat that commits entries which this node acknowledged before its restart. The node asks for an append to compare the
+    /// logs first. If its log ends before the commit index, it also records the missing entries as lost.
     /// </summary>
+    /// <remarks>
+    /// 1. Node 2 has uncommitted entries 8 to 10 of term 2, and an operator copies its disk.
+    /// 2. The leader of term 3 replaces them by its own 8 to 10, which node 2 acknowledges.
+    /// 3. Node 2 restarts from the copy, and the next heartbeat says "commit 10".
+    /// A heartbeat need not name the term of index 10. If node 2 obeyed it, it would apply the entries of term 2, which no other node
+    /// applies.
+    /// </remarks>
     private static void DoubtOwnLog(RaftCore core, in Message heartbeat)
     {
         var isLost = heartbeat.Commit > core.Log.LastIndex;
@@ -177,7 +186,7 @@ internal static class FollowerSteps
         ref var forwarded = ref core.Send(MessageType.MsgReadIndex, core.Leader);
         forwarded.From = message.From == NodeId.None ? core.Id : message.From;
         forwarded.Context = message.Context;
-        // A forwarded message has no term, so the index carries it. A member speaks only for itself.
-        forwarded.Index = core.Config.ReadsConfirmLeader && message.From == NodeId.None ? new(core.Term.Value) : LogIndex.Zero;
+        // Only a follower's own request confirms the leader. One that it passes on for another member does not.
+        forwarded.AskedIn = core.Config.ReadsConfirmLeader && message.From == NodeId.None ? core.Term : Term.Zero;
     }
 }

@@ -13,7 +13,7 @@ internal static class LeaderSteps
             case MessageType.MsgProp:
                 return Proposals.Propose(core, message.Entries);
             case MessageType.MsgReadIndex:
-                Reading.Request(core, message.From, message.Context, askedIn: new(message.Index.Value));
+                Reading.Request(core, message.From, message.Context, message.AskedIn);
                 return StepResult.Ok;
         }
 
@@ -45,7 +45,7 @@ internal static class LeaderSteps
         return StepResult.Ok;
     }
 
-    /// <summary>Steps down unless a quorum has been active since the last check (section 6.2).</summary>
+    /// <summary>Steps down unless a quorum has been active since the last check (Ongaro 2014, section 6.2).</summary>
     public static void CheckQuorum(RaftCore core)
     {
         if (!core.Tracker.IsQuorumActive() || core.IsStorageStalled)
@@ -74,37 +74,56 @@ internal static class LeaderSteps
         }
 
         member.RecentActive = true;
-        if (message.Reject && message.Context == Message.LostEntries)
+        if (!message.Reject)
         {
-            // The follower had acknowledged these entries, so its answer would otherwise look outdated.
-            var hint = core.Log.FindConflictByTerm(message.RejectHint, message.LogTerm).Index;
-            var agreed = core.Log.Matches(message.RejectHint, message.LogTerm) ? message.RejectHint : LogIndex.Zero;
-            // Several heartbeats may be in flight. Their answers must not restart the snapshot.
-            if (member.State != ProgressState.Snapshot || member.Match > agreed)
+            if (member.MaybeUpdate(message.Index) || (member.Match == message.Index && member.State == ProgressState.Probe))
             {
-                member.Regress(agreed, hint.Next);
-                Replication.MaybeSendAppend(core, member, sendIfEmpty: true);
+                HandleAcknowledgement(core, member, message.Index);
             }
         }
-        else if (message.Reject && message.Context == Message.Unsure)
+        else if (message.Context == Message.LostEntries)
         {
-            if (member.State == ProgressState.Replicate)
-            {
-                member.BecomeProbe();
-            }
-
-            Replication.MaybeSendAppend(core, member, sendIfEmpty: true);
+            HandleLostEntries(core, member, message);
         }
-        else if (message.Reject)
+        else if (message.Context == Message.Unsure)
+        {
+            HandleUnsureFollower(core, member);
+        }
+        else
         {
             HandleRejection(core, member, message);
         }
-        else if (member.MaybeUpdate(message.Index) || (member.Match == message.Index && member.State == ProgressState.Probe))
-        {
-            HandleAcknowledgement(core, member, message.Index);
-        }
 
         return StepResult.Ok;
+    }
+
+    /// <summary>Lowers the match index of a follower that has lost acknowledged entries, and sends them again.</summary>
+    /// <remarks>
+    /// Node 2 has acknowledged index 10, and restarts from a copy of its disk that ends at 7. Raft never lowers a match index, so the
+    /// leader would take each rejection at or below 10 for a late one, and never send 8 to 10 again.
+    /// </remarks>
+    private static void HandleLostEntries(RaftCore core, Progress member, in Message message)
+    {
+        var hint = core.Log.FindConflictByTerm(message.RejectHint, message.LogTerm).Index;
+        var agreed = core.Log.Matches(message.RejectHint, message.LogTerm) ? message.RejectHint : LogIndex.Zero;
+
+        // The follower reports the loss in its answer to each heartbeat. These repetitions must not restart a snapshot in progress.
+        if (member.State != ProgressState.Snapshot || member.Match > agreed)
+        {
+            member.Regress(agreed, hint.Next);
+            Replication.MaybeSendAppend(core, member, sendIfEmpty: true);
+        }
+    }
+
+    /// <summary>Sends an append to a restarted follower, which needs one to check that its log still agrees with the leader's.</summary>
+    private static void HandleUnsureFollower(RaftCore core, Progress member)
+    {
+        if (member.State == ProgressState.Replicate)
+        {
+            member.BecomeProbe();
+        }
+
+        Replication.MaybeSendAppend(core, member, sendIfEmpty: true);
     }
 
     private static void HandleRejection(RaftCore core, Progress member, in Message message)
@@ -116,13 +135,14 @@ internal static class LeaderSteps
                 Replication.Remind(core, member);
             }
 
-            // An immediate repetition would get the same answer, at the speed of the network.
+            // The follower has rejected an index that it once acknowledged. An immediate retry would be rejected again, in a tight loop, so
+            // the next append waits for a heartbeat.
             member.FlowPaused = true;
             return;
         }
 
-        // The follower's term at the hint shows how far back its log must differ from this one: where the terms here are higher, the logs
-        // cannot agree. So there is at most one probe per term.
+        // Skips the entries that cannot agree. The follower reports term 2 at index 9, and this log has term 2 up to 4 and term 5 from 5
+        // on. The follower has no term above 2 up to 9, so the next probe is at 4. That makes at most one probe for each term.
         var hint =
             message.LogTerm > Term.Zero ? core.Log.FindConflictByTerm(message.RejectHint, message.LogTerm).Index : message.RejectHint;
         if (!member.MaybeDecreaseTo(message.Index, hint))
@@ -146,7 +166,7 @@ internal static class LeaderSteps
                 member.BecomeReplicate();
                 break;
             case ProgressState.Snapshot when member.Match.Next >= core.Log.FirstIndex:
-                // Whatever brought the follower this far, the log can continue from here.
+                // The follower has reached the start of this log, by the snapshot or otherwise, so appends can continue from here.
                 member.BecomeProbe();
                 member.BecomeReplicate();
                 break;
@@ -207,7 +227,7 @@ internal static class LeaderSteps
         }
 
         member.BecomeProbe();
-        // Then wait for the follower's own answer if the snapshot was installed, or for a heartbeat before the next attempt if it was not.
+        // Appends pause until the follower acknowledges the snapshot or, after a failed transfer, answers the next heartbeat.
         member.FlowPaused = true;
     }
 
@@ -224,7 +244,7 @@ internal static class LeaderSteps
             return;
         }
 
-        // The new leader has one election timeout to catch up and win (section 3.10).
+        // The new leader has one election timeout to catch up and win (Ongaro 2014, section 3.10).
         core.ElectionElapsed = 0;
         core.Transferee = member.Id;
         if (member.Match == core.Log.LastIndex)

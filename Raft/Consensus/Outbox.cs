@@ -25,9 +25,7 @@ internal sealed class Outbox
     /// <summary>Adds a message that can only be sent once the state that it confirms is durable.</summary>
     public ref Message AddAfterAppend() => ref _afterAppend.Add();
 
-    /// <summary>
-    /// Returns the entries that were read last, if the request and the log are the same. Several followers usually need the same entries.
-    /// </summary>
+    /// <summary>Returns the entries that were last read for a follower, if another one needs the same range of the unchanged log.</summary>
     public bool TryShare(in SharedEntries wanted, out SharedEntries found)
     {
         found = _shared;

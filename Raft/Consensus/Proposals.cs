@@ -61,7 +61,7 @@ internal static class Proposals
     {
         if (core.Role == Role.Leader && core.Tracker.Config.AutoLeave && core.Apply.Applied >= core.PendingConfIndex)
         {
-            // The proposal is dropped during a transfer of leadership. Then the next applied entry, or the next leader, tries again.
+            // During a transfer of leadership, the proposal is dropped. It is repeated after the next applied entry, or by the next leader.
             _ = Propose(core, LeaveJoint);
         }
     }

@@ -42,14 +42,15 @@ internal static class Quiescence
     /// <returns>Whether the leader needs an answer.</returns>
     public static bool Hear(RaftCore core, in Message heartbeat)
     {
-        var (round, isWord) = (heartbeat.Context & ~Message.Quiesce, (heartbeat.Context & Message.Quiesce) != 0);
-        if (isWord && round >= core.HeardRound)
+        var round = heartbeat.Context & ~Message.Quiesce;
+        var asksToSleep = (heartbeat.Context & Message.Quiesce) != 0;
+        if (asksToSleep && round >= core.HeardRound)
         {
             core.IsQuiescent = core.Log.LastIndex == heartbeat.Commit && core.Log.Committed == heartbeat.Commit;
         }
 
         core.HeardRound = Math.Max(core.HeardRound, round);
-        return !isWord;
+        return !asksToSleep;
     }
 
     /// <summary>
@@ -80,7 +81,8 @@ internal static class Quiescence
         }
         else if (core.Config.ReadMode != ReadMode.LeaseBased)
         {
-            // If the leader is gone, this follower times out and wakes the next one, which must time out too. So each waits half as long.
+            // A dead leader takes two timeouts to replace: this follower's timeout wakes the next one, which then waits for its own. So
+            // each woken follower starts with half of its timeout elapsed.
             core.ElectionElapsed = Math.Max(core.ElectionElapsed, core.RandomizedElectionTicks / 2);
         }
     }

@@ -30,7 +30,7 @@ internal sealed class RaftCore
         if (!state.IsEmpty)
         {
             Debt.Claim(state.LostUpTo, state.LostIn);
-            // The lost entries may have been committed. They will be committed again.
+            // If the stored commit index lies among lost entries, it is lowered to the end of the log. A leader will raise it again.
             Log.StartAt(IsRepairing && state.Commit > Log.LastIndex ? Log.LastIndex : state.Commit);
             (Term, Vote) = (state.Term, state.Vote);
         }
@@ -123,10 +123,10 @@ internal sealed class RaftCore
     /// <summary>The entries that this node has lost, according to the leader.</summary>
     public Debt Debt { get; } = new();
 
-    /// <summary>What this node does not know about its own disk after a restart.</summary>
+    /// <summary>The check with which a restarted node finds out whether other voters have a longer log than its disk.</summary>
     public RollCall RollCall { get; }
 
-    /// <summary>Whether an election with the vote of this node must skip terms (see <see cref="RaftConfig.SkipsTerms"/>).</summary>
+    /// <summary>Whether this node may have forgotten a vote in a restart, so that an election with its vote must skip terms.</summary>
     public bool MayLackVotes => Config.SkipsTerms && RollCall.MayLackVotes(Tracker);
 
     /// <summary>Whether a member that may have forgotten votes has granted this node a pre-vote.</summary>
@@ -138,12 +138,18 @@ internal sealed class RaftCore
     /// <summary>Whether entries that this node may have acknowledged are missing.</summary>
     public bool IsRepairing => Config.LostUpTo > Log.LastIndex || Debt.IsOwed;
 
-    /// <summary>Whether a vote for a log that ends so could cost others what this node has acknowledged and lost.</summary>
+    /// <summary>
+    /// Whether a candidate with the given last entry may lack entries that this node has acknowledged and lost. Such a candidate gets no
+    /// vote. There are three sources of doubt: damage found at the start, a loss reported by a leader, and the roll call after a restart.
+    /// </summary>
     public bool WouldForget(LogIndex last, Term lastTerm) =>
         (Config.LostUpTo > Log.LastIndex && !CoversDamage(last, lastTerm))
         || !Debt.IsHeldBy(last, lastTerm)
         || !RollCall.Allows(last, lastTerm, Tracker);
 
+    /// <summary>
+    /// Whether a log with the given last entry is at least as up to date as this log can have been before it was damaged.
+    /// </summary>
     private bool CoversDamage(LogIndex last, Term lastTerm) =>
         Config.LostTermMax != Term.Zero && (lastTerm > Config.LostTermMax || (lastTerm == Config.LostTermMax && last >= Config.LostUpTo));
 
@@ -166,7 +172,9 @@ internal sealed class RaftCore
         && (MayLeadAlone || !Tracker.IsSingleton)
         && RollCall.Allows(Log.LastIndex, Log.LastTerm, Tracker);
 
-    /// <summary>Whether this node has heard from its leader so recently that it does not vote for another member (section 4.2.3).</summary>
+    /// <summary>
+    /// Whether this node has heard from its leader so recently that it does not vote for another member (Ongaro 2014, section 4.2.3).
+    /// </summary>
     public bool IsInLease => Config.CheckQuorum && Leader != NodeId.None && ElectionElapsed < Config.ElectionTicks;
 
     /// <summary>
@@ -196,6 +204,13 @@ internal sealed class RaftCore
     }
 
     /// <summary>From any role except leader: start an election in a new term, and vote for itself.</summary>
+    /// <remarks>
+    /// The election skips a random number of terms if a voter may have forgotten a vote. Example with voters 1, 2 and 3:
+    /// 1. Node 3 is cut off in term 4. Node 1 wins term 5 with node 2, appends entry 11, and crashes.
+    /// 2. Node 2 restarts from a copy of its disk from term 4, and elects node 3.
+    /// If node 3 took term 5, it would append another entry 11 of term 5. Raft compares only index and term, so node 1 would keep its own
+    /// entry 11 and nobody would notice the difference.
+    /// </remarks>
     public void BecomeCandidate()
     {
         Invariant.Check(Role != Role.Leader);
@@ -215,7 +230,7 @@ internal sealed class RaftCore
     /// <summary>From candidate: lead the term. The first entry is empty and commits those of earlier terms.</summary>
     public void BecomeLeader()
     {
-        Invariant.Check(Role == Role.Candidate);
+        Invariant.Check(Role == Role.Candidate && Vote == Id && !IsRepairing);
         Reset(Term);
         (Leader, Role) = (Id, Role.Leader);
         var self = Tracker.Find(Id);
@@ -223,7 +238,8 @@ internal sealed class RaftCore
         RollCall.Close();
         self.BecomeReplicate();
         self.RecentActive = true;
-        // The entries that are not applied may contain a configuration change. Searching them would cost more than waiting.
+        // An unapplied entry may be a configuration change. Instead of searching for one, the leader accepts no new change until all its
+        // present entries are applied.
         PendingConfIndex = Log.LastIndex;
         Invariant.Check(Proposals.Append(this, Proposals.Nothing));
     }
@@ -271,18 +287,18 @@ internal sealed class RaftCore
     }
 
     /// <summary>
-    /// Adds a message to another node, or to this one once everything so far is durable. The caller must fill it in at once.
+    /// Adds a message to the outbox, which the caller must fill in at once. Votes and acknowledgements are held back until the state so far
+    /// is durable. Only those can be addressed to this node itself.
     /// </summary>
     public ref Message Send(MessageType type, NodeId to)
     {
-        // Votes and acknowledgements must survive a crash, so they wait until the state is durable.
         var promises = type is MessageType.MsgAppResp or MessageType.MsgVoteResp or MessageType.MsgPreVoteResp;
         Invariant.Check(promises || to != Id);
         ref var message = ref promises ? ref Outbox.AddAfterAppend() : ref Outbox.AddNow();
         message.Type = type;
         message.To = to;
         message.From = Id;
-        // A forwarded message counts as the leader's own, whatever its term.
+        // Proposals and read requests carry no term, so that whoever leads handles them like its own.
         message.Term = type is MessageType.MsgProp or MessageType.MsgReadIndex ? Term.Zero : Term;
         return ref message;
     }

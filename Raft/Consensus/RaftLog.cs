@@ -144,7 +144,7 @@ internal sealed class RaftLog
         return AppendOutcome.Appended;
     }
 
-    /// <summary>Whether a log with these entries cannot contain all that are committed here.</summary>
+    /// <summary>Whether a leader's entries prove that its log lacks an entry that is committed here: the histories have forked.</summary>
     public bool Contradicts(LogIndex prev, Term prevTerm, ReadOnlySpan<Entry> entries)
     {
         var isOther = Contradicts(prev, prevTerm);
@@ -156,7 +156,11 @@ internal sealed class RaftLog
         return isOther;
     }
 
-    /// <summary>Terms never decrease along a log. So an entry can also contradict one that is compacted, or has another index.</summary>
+    /// <summary>Whether a log that has this entry cannot also have the last entry that is committed here.</summary>
+    /// <remarks>
+    /// Terms never decrease along a log. Suppose index 10 of term 3 is committed here. A log with index 12 of term 2 cannot contain it.
+    /// Neither can a log with index 4 of term 5, even if index 4 is compacted here.
+    /// </remarks>
     private bool Contradicts(LogIndex index, Term term)
     {
         var isKnown = TryTerm(index, out var here);
@@ -179,7 +183,16 @@ internal sealed class RaftLog
         }
     }
 
-    /// <summary>Raises the commit index of a leader. Replicas count only for entries of the leader's own term (section 3.6.2).</summary>
+    /// <summary>
+    /// Commits up to an index if the entry there has the given term. A leader passes its own term (Ongaro 2014, section 3.6.2).
+    /// </summary>
+    /// <remarks>
+    /// An entry of an older term is not safe just because a majority has it. Example with voters 1, 2 and 3:
+    /// 1. Node 1 appends index 5 in term 2, and node 3 appends another index 5 in term 3. Neither sends it.
+    /// 2. Node 1 wins term 4, copies its index 5 to node 2, and crashes. Two of three nodes have that entry.
+    /// 3. Node 3 wins term 5 with node 2, because its last term is higher, and overwrites index 5.
+    /// Once node 2 also has an entry of term 4, it refuses node 3. So that entry commits itself and all before it.
+    /// </remarks>
     public bool MaybeCommit(LogIndex index, Term term)
     {
         if (index <= Committed || !Matches(index, term))
@@ -194,6 +207,7 @@ internal sealed class RaftLog
     /// <summary>Replaces the whole log by a snapshot.</summary>
     public void Restore(Snapshot snapshot)
     {
+        Invariant.Check(snapshot.Metadata.Index > Committed);
         Version++;
         Unstable.Restore(snapshot);
         (LastIndex, LastTerm) = (snapshot.Metadata.Index, snapshot.Metadata.Term);
@@ -228,6 +242,7 @@ internal sealed class RaftLog
             var stored = destination.Count - start;
             Invariant.Check(stored == 0 || destination[start].Index == from);
             from += (ulong)stored;
+            Invariant.Check(from <= storedUntil && (stored == 0 || destination[start + stored - 1].Index.Next == from));
             if (from < storedUntil || from == until)
             {
                 return true;
@@ -298,6 +313,7 @@ internal sealed class RaftLog
 
     private void Replace(ReadOnlySpan<Entry> entries)
     {
+        Invariant.Check(entries[0].Index > Committed && entries[0].Index <= LastIndex.Next);
         if (entries[0].Index <= LastIndex)
         {
             Version++;

@@ -14,14 +14,15 @@ internal static class Reading
             return;
         }
 
-        // Before a leader has committed an entry in its own term, it may not know all committed entries.
+        // A new leader's commit index may be stale until it commits an entry of its own term. Node 1 commits index 10, answers the client,
+        // and crashes. Node 2 has entry 10 and wins, but only knows that 9 is committed. A read at 9 would miss the write.
         if (!core.Log.Matches(core.Log.Committed, core.Term))
         {
             core.Reads.Postpone(from, context);
             return;
         }
 
-        // A removed leader that has not stepped down is not the single voter.
+        // The only voter needs no confirmation. The id is compared because a removed leader may still be in office.
         if ((core.Tracker.IsSingleton && core.Tracker.Config.Voters[0] == core.Id) || HasLease(core) || IsConfirmedBy(core, from, askedIn))
         {
             Answer(core, from, context, core.Log.Committed);
@@ -71,8 +72,8 @@ internal static class Reading
     }
 
     /// <summary>
-    /// Whether the follower that asks and this leader are a quorum. Both were in this term after the read began, which is all that a round
-    /// of heartbeats proves.
+    /// Whether the asking follower and this leader together are a quorum. Both were in this term after the read began. That is all that a
+    /// round of heartbeats would prove, so the read needs none.
     /// </summary>
     private static bool IsConfirmedBy(RaftCore core, NodeId follower, Term askedIn) =>
         askedIn == core.Term

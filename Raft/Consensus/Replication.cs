@@ -42,7 +42,7 @@ internal static class Replication
                 continue;
             }
 
-            // Never more than the follower is known to have, because its log may differ after that.
+            // The commit index is capped at the follower's match index, because its log may have other entries after that.
             var commit = member.Match < core.Log.Committed ? member.Match : core.Log.Committed;
             ref var message = ref core.Send(MessageType.MsgHeartbeat, member.Id);
             message.Commit = commit;
@@ -82,10 +82,11 @@ internal static class Replication
         }
 
         var batch = default(SharedEntries);
-        // A follower with the maximum of appends in flight still receives empty ones from time to time. If the others were lost, its answer
-        // shows that.
+        // When the window of unanswered appends is full, only empty appends are sent. If the full ones were lost, the follower rejects the
+        // empty one, and the leader sends them again.
         var mayCarryEntries = member.State != ProgressState.Replicate || !member.Inflights.IsFull;
-        // A witness with entries that no full voter has on disk could outvote the full voters forever, without being able to lead.
+        // A witness only gets entries that are on the leader's disk. Suppose leader 1 sends index 10 to witness 3, and loses that entry in
+        // a power failure while voter 2 is down. The witness would refuse the shorter log of node 1 for ever, and cannot lead itself.
         var last = member.IsWitness ? log.DurableIndex : log.LastIndex;
         if (mayCarryEntries && member.Next <= last && !TryRead(core, member, last, out batch))
         {
@@ -102,8 +103,8 @@ internal static class Replication
         message.LogTerm = previousTerm;
         message.Entries = batch.Entries;
         message.Commit = log.Committed;
-        // A follower that restarts in the meantime does not know which entries it has lost.
-        message.RejectHint = member.RepairsUpTo;
+        // Each append repeats what the follower has lost, because it may have restarted before it stored that.
+        message.AcknowledgedUpTo = member.RepairsUpTo;
         if (core.Config.QuietCommits && !needsAnswer && batch.Entries.IsEmpty && mayCarryEntries && member.State == ProgressState.Replicate)
         {
             message.Context = Message.NoAnswer;
@@ -123,7 +124,7 @@ internal static class Replication
         if (core.Log.TryTerm(member.Match, out var term))
         {
             ref var message = ref core.Send(MessageType.MsgApp, member.Id);
-            (message.Index, message.LogTerm, message.RejectHint) = (member.Match, term, member.Match);
+            (message.Index, message.LogTerm, message.AcknowledgedUpTo) = (member.Match, term, member.Match);
         }
     }
 
@@ -174,7 +175,7 @@ internal static class Replication
 
     private static bool MaybeSendSnapshot(RaftCore core, Progress member)
     {
-        // A member that does not answer would not answer to a snapshot either, which is the most expensive message.
+        // A snapshot is the most expensive message, so it is not sent to a member that has been silent.
         if (!member.RecentActive || core.Log.Snapshot() is not { } snapshot)
         {
             return false;

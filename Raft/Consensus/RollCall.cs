@@ -4,11 +4,18 @@ using Wetware.Raft.Tracking;
 namespace Wetware.Raft.Consensus;
 
 /// <summary>
-/// After a restart, a member cannot know whether its disk is an older copy, without its latest votes and acknowledgements. A leader would
-/// tell it. Without a leader, it asks all voters for the ends of their logs, and only votes for a log that is as complete as all of these.
-/// So an entry stays committed if one of them has it, even if all members restart together. The check ends with the first append of a
-/// leader, or after a limited time, because the member with the most complete log may be gone.
+/// Protects elections from a restarted member whose disk is an older copy, without its latest votes and acknowledgements. A leader would
+/// notice that. While there is none, the member asks all voters where their logs end, and votes only for a log that is at least as up to
+/// date as every answer.
 /// </summary>
+/// <remarks>
+/// Example with voters 1, 2 and 3:
+/// 1. Nodes 1 and 2 have committed index 10 in term 2. The log of node 3 ends at index 7.
+/// 2. All three stop. Node 2 comes back with a copy of its disk that ends at 7, and no leader is there to tell it.
+/// 3. Node 3 times out first. In plain Raft, node 2 votes for it, and the committed entries 8 to 10 are overwritten.
+/// With the roll call, node 1 has answered "index 10, term 2", so node 2 refuses node 3 and elects node 1. The roll call ends when the
+/// member agrees with a leader's log. It also expires, because node 1 may answer and then be gone for good.
+/// </remarks>
 /// <param name="self">This member.</param>
 /// <param name="electionTicks">The election timeout.</param>
 internal sealed class RollCall(NodeId self, int electionTicks)
@@ -16,32 +23,53 @@ internal sealed class RollCall(NodeId self, int electionTicks)
     /// <summary>How long all voters have time to answer, in election timeouts. Then the answers so far count.</summary>
     private const int AnswerTimeouts = 2;
 
-    /// <summary>How long a member respects the answers while there is no leader, in election timeouts.</summary>
+    /// <summary>
+    /// Election timeouts without a leader after which the roll call expires, and the answers no longer restrict the vote.
+    /// </summary>
     private const int RespectTimeouts = 10;
 
+    /// <summary>The last entry of each member that has answered. Invariant: empty unless the roll call is open.</summary>
     private readonly Dictionary<NodeId, (Term Term, LogIndex Last)> _answers = [];
 
-    // Counted from the start, or from the last sign of a leader.
+    // Ticks since the restart, or since the last sign of a leader.
     private int _ticks;
-    private bool _hasExpired;
+    private Phase _phase;
 
-    /// <summary>Whether this member does not know yet that its disk is current.</summary>
-    public bool IsOpen { get; private set; }
+    private enum Phase : byte
+    {
+        /// <summary>The disk counts as current: the member is new, has agreed with a leader's log, or has become the leader.</summary>
+        Confirmed,
 
-    /// <summary>Whether no leader and not all voters have confirmed the disk since the start. Then it may lack votes.</summary>
-    public bool MayLackVotes(ProgressTracker members) => _hasExpired || (IsOpen && !HaveAllAnswered(members));
+        /// <summary>The member has restarted. It collects the ends of the other logs, and votes for no log behind them.</summary>
+        Asking,
 
-    /// <summary>Called at the start of a member that has run before.</summary>
-    public void Open() => IsOpen = true;
+        /// <summary>No leader appeared in time. The member votes normally again, but its disk is still unconfirmed.</summary>
+        Expired,
+    }
 
-    /// <summary>Called when a leader has confirmed the log.</summary>
+    /// <summary>Whether the member still collects answers and restricts its vote by them.</summary>
+    public bool IsOpen => _phase == Phase.Asking;
+
+    /// <summary>
+    /// Whether this member may have forgotten a vote: since its restart, it has heard neither from a leader nor from all voters.
+    /// </summary>
+    public bool MayLackVotes(ProgressTracker members) => _phase == Phase.Expired || (IsOpen && !HaveAllAnswered(members));
+
+    /// <summary>Begins the roll call. Called once, when a member starts with a stored hard state.</summary>
+    public void Open()
+    {
+        Invariant.Check(_phase == Phase.Confirmed && _answers.Count == 0);
+        _phase = Phase.Asking;
+    }
+
+    /// <summary>Ends the roll call, because this member has agreed with a leader's log or has become the leader.</summary>
     public void Close()
     {
-        (IsOpen, _hasExpired) = (false, false);
+        _phase = Phase.Confirmed;
         _answers.Clear();
     }
 
-    /// <summary>Called while there is a leader, which will soon send something.</summary>
+    /// <summary>Restarts the timeouts and drops the answers, because a leader exists and its next append will end the roll call.</summary>
     public void Wait()
     {
         _ticks = 0;
@@ -53,8 +81,8 @@ internal sealed class RollCall(NodeId self, int electionTicks)
     {
         if (IsOpen && ++_ticks >= RespectTimeouts * electionTicks)
         {
-            Close();
-            _hasExpired = true;
+            _phase = Phase.Expired;
+            _answers.Clear();
         }
     }
 
@@ -67,7 +95,10 @@ internal sealed class RollCall(NodeId self, int electionTicks)
         }
     }
 
-    /// <summary>Whether this member can vote for a log that ends so, its own included.</summary>
+    /// <summary>
+    /// Whether this member may vote for a log with the given last entry, which can be its own. While the roll call is open, no answer may
+    /// be ahead of that log, and all voters must have answered or have had time to.
+    /// </summary>
     public bool Allows(LogIndex last, Term lastTerm, ProgressTracker members)
     {
         if (!IsOpen)

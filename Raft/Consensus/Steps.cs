@@ -92,18 +92,21 @@ internal static class Steps
         switch (message.Type)
         {
             case MessageType.MsgHeartbeat or MessageType.MsgApp when core.Config.CheckQuorum || core.Config.PreVote || !core.IsPromotable:
-                // This tells a leader of an older term about the current one. Otherwise, a returning node with a higher term could neither
-                // win, because the others ignore its candidacy or it does not campaign, nor follow.
+                // The answer makes a leader of an older term step down. Node 3 returns from a partition in term 7, while node 1 leads term
+                // 5. Node 3 ignores node 1, and the others ignore its candidacy because they have a leader. Without the answer, it would
+                // never rejoin.
                 core.Send(MessageType.MsgAppResp, message.From);
                 break;
             case MessageType.MsgPreVote:
-                // Without an answer, a candidate with a higher term but a shorter log could never make progress.
+                // The refusal tells the pre-candidate the current term. Node 1 has the longest log but is in term 4, and node 2 is in term
+                // 7. Node 2 cannot win with its shorter log, and node 1 would ask for term 5 for ever.
                 ref var refusal = ref core.Send(MessageType.MsgPreVoteResp, message.From);
                 refusal.Reject = true;
                 Elections.ShareCommit(core, ref refusal);
                 break;
             case MessageType.MsgStorageAppendResp when message.Snapshot is not null:
-                // The entries may have been replaced since, but a snapshot is committed state in any term.
+                // A storage report from an older term says nothing about the entries, which may have been replaced since. Its snapshot
+                // still counts, because a snapshot is committed state in any term.
                 AppliedSnapshot(core, message.Snapshot);
                 break;
         }

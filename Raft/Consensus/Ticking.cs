@@ -40,7 +40,7 @@ internal static class Ticking
                 LeaderSteps.CheckQuorum(core);
             }
 
-            // The transfer of leadership has timed out.
+            // A transfer of leadership that has taken an election timeout is abandoned.
             core.Transferee = NodeId.None;
         }
 

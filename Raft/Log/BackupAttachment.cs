@@ -12,7 +12,7 @@ public sealed class BackupAttachment(SnapshotReference data)
 {
     private const int ChunkBytes = LogLimits.SnapshotChunkBytes;
 
-    /// <summary>The number that an attachment has in place of a group's.</summary>
+    /// <summary>The reserved group id that marks an attachment in a backup.</summary>
     public static GroupId Group => new(ulong.MaxValue);
 
     /// <summary>Bytes of the data with their header and checksums.</summary>
@@ -35,7 +35,7 @@ public sealed class BackupAttachment(SnapshotReference data)
     /// <summary>Writes a range of the file.</summary>
     /// <param name="offset">The start of the range.</param>
     /// <param name="source">The data that <see cref="DataFor"/> has named.</param>
-    /// <param name="destination">Is filled.</param>
+    /// <param name="destination">Receives the range, whose length is that of this buffer.</param>
     public void Frame(long offset, ReadOnlySpan<byte> source, Span<byte> destination)
     {
         if (offset < SnapshotHeader.Bytes)

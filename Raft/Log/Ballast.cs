@@ -1,6 +1,9 @@
 namespace Wetware.Raft.Log;
 
-/// <summary>A file that only takes room, for the time when the disk is full. Each start deletes it. One thread can hold it while another releases it.</summary>
+/// <summary>
+/// A placeholder file that reserves disk space, and is deleted to free that space when the disk is full. Opening the log deletes all such
+/// files. One thread can create it while another deletes it.
+/// </summary>
 internal sealed class Ballast(IFileSystem files, string purpose)
 {
     public const string Prefix = "ballast-";
@@ -9,10 +12,12 @@ internal sealed class Ballast(IFileSystem files, string purpose)
 
     private volatile int _bytes;
 
-    /// <summary>The room that it holds.</summary>
+    /// <summary>The size of the file; 0 if it does not exist.</summary>
     public int Bytes => _bytes;
 
-    /// <summary>Creates the file, unless it exists or there is no room for its least size.</summary>
+    /// <summary>
+    /// Creates the file, as large as the free space allows within the bounds. Does nothing if it exists or the minimum does not fit.
+    /// </summary>
     public void Hold(int bytesMin, int bytesMax)
     {
         var bytes = Bytes > 0 ? 0 : (int)Math.Min(bytesMax, files.FreeBytes);

@@ -3,13 +3,19 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Stores the state of all groups in the state file before segments are deleted. The log's owner prepares and ends it; any one thread can
-/// write it.
+/// Saves each group's hard state and first index in the state file, before the segments that recorded them are deleted. The log's thread
+/// prepares a checkpoint, and any one thread can write it.
 /// </summary>
+/// <remarks>
+/// Each group has two slots in the file, and each slot also names the oldest segment that must exist. Recovery believes the highest such
+/// number. To free segments 3 and 4, a checkpoint takes three rounds, with a sync after each:
+/// 1. The first slots get the new state, and still name segment 3. If the slot of group 1 named segment 5 now, a crash before the slot of
+///    group 2 would make recovery skip segment 3, which may have the only record of that group's vote.
+/// 2. The second slots get the new state, and name segment 5.
+/// 3. The first slots name segment 5 too. Otherwise, after damage to the second slots, recovery would demand the deleted segment 3.
+/// </remarks>
 internal sealed class Checkpoint(StateFile state)
 {
-    // A slot may mark segments as unneeded only after the state of all groups has been written. Then both copies must do so. Otherwise,
-    // losing one copy makes segments seem to be missing.
     private readonly List<(int Pair, int Twin, StateSlot Slot)>[] _rounds =
     [
         [],
@@ -24,9 +30,9 @@ internal sealed class Checkpoint(StateFile state)
     /// <param name="kept">The oldest segment that is kept.</param>
     public void Prepare(IReadOnlyCollection<GroupLog> groups, ulong batch, ulong oldest, ulong kept)
     {
-        Prepare(0, groups, batch, 0, oldest);
-        Prepare(1, groups, batch, 1, kept);
-        Prepare(2, groups, batch, 0, kept);
+        Prepare(round: 0, groups, batch, twin: 0, oldest);
+        Prepare(round: 1, groups, batch, twin: 1, kept);
+        Prepare(round: 2, groups, batch, twin: 0, kept);
     }
 
     /// <summary>Writes and syncs the state.</summary>
@@ -51,7 +57,7 @@ internal sealed class Checkpoint(StateFile state)
         {
             if (group.IsChangedSinceSlot || slots.Count == 0)
             {
-                if (group.SlotPair < 0)
+                if (!group.HasSlots)
                 {
                     group.SlotPair = state.NewPair();
                 }

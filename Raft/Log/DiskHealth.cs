@@ -9,8 +9,8 @@ internal sealed class DiskHealth(IFileSystem files)
 
     public bool HasFailed => _failure is not null;
 
-    /// <summary>The exception to throw.</summary>
-    /// <returns>What to throw.</returns>
+    /// <summary>Records a failure of the disk, which stops the log for good.</summary>
+    /// <returns>The exception that the caller must throw. It names the first failure.</returns>
     public LogFailedException Fail(Exception failure)
     {
         _failure ??= failure;
@@ -18,7 +18,7 @@ internal sealed class DiskHealth(IFileSystem files)
     }
 
     /// <summary>Throws if the disk has failed.</summary>
-    /// <exception cref="LogFailedException">There was.</exception>
+    /// <exception cref="LogFailedException">The disk has failed.</exception>
     public void ThrowIfFailed()
     {
         if (_failure is not null)
@@ -28,7 +28,7 @@ internal sealed class DiskHealth(IFileSystem files)
     }
 
     /// <summary>Fails the log if a name no longer leads to its file.</summary>
-    /// <exception cref="LogFailedException">It does not.</exception>
+    /// <exception cref="LogFailedException">The file was deleted, moved or replaced.</exception>
     public void RequireLinked(string name, IFile? file)
     {
         if (!files.IsLinked(name, file))

@@ -54,7 +54,9 @@ internal sealed class EntryCache(int bytesMax)
         _bytes += entry.Data.Length;
     }
 
-    /// <summary>Removes durable entries far beyond the limit. An idle group would keep them.</summary>
+    /// <summary>
+    /// Removes durable entries while the cache has more than twice its byte limit. Otherwise only the next append would evict them.
+    /// </summary>
     public void Shrink(LogIndex durable)
     {
         while (_bytes > 2L * bytesMax && _first <= durable.Value)
@@ -84,7 +86,6 @@ internal sealed class EntryCache(int bytesMax)
         }
     }
 
-    /// <summary>Lets go of everything.</summary>
     public void Clear() => DropFrom(0);
 
     private void DropFirst()

@@ -13,7 +13,7 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
     private List<Move> _open = [];
     private List<Move> _flushing = [];
 
-    // The end of the part of a segment that has been searched. Later entries are in later segments.
+    // The segment that is being emptied, and the last index that has been examined for it. The next call continues there.
     private ulong _segment;
     private LogIndex _through;
 
@@ -37,7 +37,7 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
         for (; index <= entries.StoredLast && bytes < bytesMax; index = index.Next)
         {
             var from = entries[index];
-            if (from.Offset != 0 && from.Segment == (uint)segment.Number && from.State == EntryState.Known && TryCopy(index, from))
+            if (from.HasRecord && from.Segment == (uint)segment.Number && from.State == EntryState.Known && TryCopy(index, from))
             {
                 bytes += RecordHeader.Padded(from.Length);
             }
@@ -69,14 +69,14 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
         var isRead = log.TryRead(group.Id, index, from, out var entry, buffer);
         if (isRead)
         {
-            Say(entry, from);
+            AppendCopy(entry, from);
         }
 
         ArrayPool<byte>.Shared.Return(buffer);
         return isRead;
     }
 
-    private void Say(in Entry entry, in EntryPosition old)
+    private void AppendCopy(in Entry entry, in EntryPosition old)
     {
         var at = log.Add(
             RecordType.Entry,

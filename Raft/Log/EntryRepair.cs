@@ -4,18 +4,26 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Restores the unreadable entries of a log from any members, without a leader. It takes only copies that are certainly the lost entries,
-/// so the member keeps its promises and makes no new ones. They can be read after the log is opened again. It ends when a leader changes
-/// the log. Must be used on the log's thread.
+/// Restores the unreadable entries of a log from copies on any members, without a leader. It accepts only a copy that is provably the lost
+/// entry, so the member acknowledges nothing new. Restored entries can be read after the log is opened again. The repair ends when a leader
+/// overwrites entries or a snapshot replaces them. Must be used on the log's thread.
 /// </summary>
+/// <remarks>
+/// A group whose members all have some damage may be unable to elect a leader. Node 1 cannot read index 8, node 2 cannot read 9, and node 3
+/// is gone. Neither may campaign, yet together they have every entry.
+/// A copy needs proof. Node 1 lost index 8 of term 3, and another member offers an uncommitted index 8 of term 2. With that entry between
+/// its own 7 and 9, node 1 would have a log that no leader ever had.
+/// </remarks>
 public sealed class EntryRepair
 {
     private readonly WriteAheadLog _log;
     private readonly GroupLog _group;
     private readonly Queue<LogIndex> _missing;
 
-    // Null until an entry is restored. One that is overwritten in place needs no batch.
-    private ulong? _lastBatch;
+    private Phase _phase;
+
+    // The last batch with a restored entry. It stays zero while all were overwritten in place, which is durable at once.
+    private ulong _lastBatch;
 
     internal EntryRepair(WriteAheadLog log, GroupLog group)
     {
@@ -25,40 +33,64 @@ public sealed class EntryRepair
         Terms = group.ReadTerms();
     }
 
-    /// <summary>Whether it has restored entries, and they are durable.</summary>
-    public bool HasRestored => !HasEnded && _log.DurableBatch >= _lastBatch;
+    private enum Phase : byte
+    {
+        /// <summary>No entry has been restored yet.</summary>
+        Searching,
 
-    /// <summary>The entry of which it needs a copy; null if there is none.</summary>
-    public LogIndex? Next => !HasEnded && _missing.TryPeek(out var next) ? next : null;
+        /// <summary>At least one entry has been restored. Others may still be missing.</summary>
+        Restoring,
+
+        /// <summary>The group's entries were overwritten or replaced by a snapshot, so the list of missing ones is outdated.</summary>
+        Ended,
+    }
+
+    /// <summary>Whether at least one entry was restored, all restored entries are durable, and the repair has not ended.</summary>
+    public bool HasRestored => _phase == Phase.Restoring && _log.DurableBatch >= _lastBatch;
+
+    /// <summary>The index of the next entry that needs a copy; null if none is left or the repair has ended.</summary>
+    public LogIndex? Next => _phase != Phase.Ended && _missing.TryPeek(out var next) ? next : null;
 
     internal LogTerms Terms { get; private set; }
 
-    internal bool HasEnded { get; set; }
-
-    /// <summary>Takes the result of <see cref="GroupLog.ReadTerms"/> on another member, of any age.</summary>
+    /// <summary>
+    /// Merges what another member knows about the terms of the log: its result of <see cref="GroupLog.ReadTerms"/>, however old.
+    /// </summary>
     public void Learn(LogTerms other)
     {
         ArgumentNullException.ThrowIfNull(other);
         Terms = Terms.With(other);
     }
 
-    /// <summary>Writes a copy of the <see cref="Next"/> entry, if its checksum or its term proves that it is one.</summary>
+    /// <summary>Stores a copy of the <see cref="Next"/> entry, if its checksum or its term proves that it is the lost entry.</summary>
     /// <param name="copy">The result of <see cref="GroupLog.ReadStored"/> on any member but a witness, including this one.</param>
     /// <returns>Whether it was written.</returns>
     /// <exception cref="LogFailedException">The log has stopped.</exception>
     public bool TryRestore(in Entry copy)
     {
-        if (copy.Index != Next || !(_group.TryRestore(copy.Index, copy.Data.Span) || TryRestate(copy)))
+        if (copy.Index != Next)
+        {
+            return false;
+        }
+
+        // A repair never writes over the readable start of the log, and never makes the log longer.
+        Invariant.Check(copy.Index > _group.LastIndex && copy.Index <= _group.StoredLast);
+        if (!_group.TryRestore(copy.Index, copy.Data.Span) && !TryRestate(copy))
         {
             return false;
         }
 
         _missing.Dequeue();
-        _lastBatch ??= 0;
+        _phase = Phase.Restoring;
         return true;
     }
 
-    /// <summary>Only a replay sees the record, because the running core must not find entries that it has not appended.</summary>
+    internal void End() => _phase = Phase.Ended;
+
+    /// <summary>
+    /// Appends a record with the copy, if its term proves it. The entry stays unreadable until the log is opened again, because the running
+    /// consensus core must not find entries that it has not appended.
+    /// </summary>
     private bool TryRestate(in Entry copy)
     {
         if (!Terms.Includes(copy.Index, copy.Term) || _log.Room.Space != LogSpace.Enough)

@@ -5,11 +5,18 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// The entries of one group: their positions and states, the recent ones themselves, and how many are durable. It does not write. <see
-/// cref="GroupLog"/> writes the changes to the log.
+/// The index of one group's entries in memory: where each is stored, whether it is readable, and a cache of the recent ones. It writes
+/// nothing to the disk.
 /// </summary>
+/// <remarks>
+/// Invariants: the entries from <see cref="Offset"/> + 1 to <see cref="StoredLast"/> have positions without gaps. <see cref="Durable"/> is
+/// at most <see cref="StoredLast"/>. All entries up to <see cref="LastReadable"/> are readable, and the next one is not. Each position with
+/// a record is counted once in <see cref="Segment.Live"/> of its segment.
+/// </remarks>
 internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
 {
+    private const ulong AllReadable = ulong.MaxValue;
+
     private readonly PositionIndex _positions = new(log.PositionPages);
     private readonly EntryCache _cache = new(cacheBytes);
 
@@ -17,8 +24,10 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     private Dictionary<EntryPosition, Entry>? _restored;
     private Dictionary<EntryPosition, Entry>? _restoredFlushing;
 
-    // The first unreadable entry; ulong.MaxValue if all can be read.
-    private ulong _firstUnknown = ulong.MaxValue;
+    // The index of the first unreadable entry, or AllReadable.
+    private ulong _firstUnknown = AllReadable;
+
+    // The last index that the flush in progress makes durable. A truncation lowers it, because the new entries are not in that flush.
     private LogIndex _flushing;
 
     /// <summary>The index before the first entry.</summary>
@@ -31,7 +40,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     public LogIndex StoredLast => Offset + _positions.Count;
 
     /// <summary>The last index before the first unreadable entry.</summary>
-    public LogIndex LastReadable => _firstUnknown == ulong.MaxValue ? StoredLast : new(_firstUnknown - 1);
+    public LogIndex LastReadable => HasUnknown ? new(_firstUnknown - 1) : StoredLast;
 
     /// <summary>The last index that is known to be on disk.</summary>
     public LogIndex Durable { get; private set; }
@@ -43,7 +52,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     public LogIndex FirstCached => _cache.End > _cache.First ? new(_cache.First) : StoredLast.Next;
 
     /// <summary>Whether an entry cannot be read.</summary>
-    public bool HasUnknown => _firstUnknown != ulong.MaxValue;
+    public bool HasUnknown => _firstUnknown != AllReadable;
 
     /// <summary>The position of a stored entry.</summary>
     public ref EntryPosition this[LogIndex index]
@@ -59,7 +68,9 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     public void EndFlush()
     {
         _restoredFlushing = null;
-        _cache.Shrink(Durable = _flushing);
+        Invariant.Check(Durable <= _flushing && _flushing <= StoredLast);
+        Durable = _flushing;
+        _cache.Shrink(Durable);
     }
 
     /// <summary>Records that all entries are durable, because they were read from the disk.</summary>
@@ -232,7 +243,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
         _flushing = new(Math.Min(_flushing.Value, index.Value - 1));
         if (_firstUnknown >= index.Value)
         {
-            _firstUnknown = ulong.MaxValue;
+            _firstUnknown = AllReadable;
         }
     }
 
@@ -244,7 +255,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     }
 
     /// <summary>Adds an entry from its record during recovery. Entries between the last one and this one are lost.</summary>
-    /// <exception cref="LogFormatException">Too much would be.</exception>
+    /// <exception cref="LogFormatException">The gap before the entry is too large to be real.</exception>
     public void Replay(in RecordHeader header, Segment segment, int at, bool isIntact)
     {
         FillGap(header.Group, header.Index);
@@ -290,7 +301,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     public ulong ColdUntil(ulong from, ulong until) =>
         Math.Min(until, _cache.End > _cache.First && _cache.First > from ? _cache.First : until);
 
-    /// <summary>A recent entry.</summary>
+    /// <summary>Returns an entry that is in the cache.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ref readonly Entry Cached(ulong index) => ref _cache.At(index);
 
@@ -305,7 +316,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
             }
         }
 
-        _firstUnknown = ulong.MaxValue;
+        _firstUnknown = AllReadable;
     }
 
     private void FillGap(GroupId group, LogIndex next)
@@ -329,7 +340,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
 
     private void Release(in EntryPosition position)
     {
-        if (position.Offset > 0)
+        if (position.HasRecord)
         {
             log.SegmentOf(position).DropLive(position.Length, log.OpenBatch);
             Bytes -= RecordHeader.Occupied(position.Length);

@@ -31,7 +31,7 @@ internal static class FileNames
 
     public static bool TryPart(string name, out ulong number) => TryNumbered(name, PartSuffix, out number);
 
-    /// <summary>The name of a part whose bytes are mostly in a segment.</summary>
+    /// <summary>The name of the extent map of a part: the file that says where the part's bytes are in a segment.</summary>
     public static string Map(ulong part, ulong segment) =>
         string.Create(CultureInfo.InvariantCulture, $"{part:x16}-{segment:x16}{MapSuffix}");
 
@@ -46,7 +46,7 @@ internal static class FileNames
             && TryNumbered(name[17..], MapSuffix, out segment);
     }
 
-    /// <summary>The name of a segment that only parts still need.</summary>
+    /// <summary>The name of a retained segment: one that has left the log, but still holds the bytes of some parts.</summary>
     public static string Retained(ulong number) => string.Create(CultureInfo.InvariantCulture, $"{number:x16}{RetainedSuffix}");
 
     public static bool TryRetained(string name, out ulong number) => TryNumbered(name, RetainedSuffix, out number);

@@ -15,11 +15,11 @@ public sealed class GroupLog : IRaftStorage
     private readonly EntryMoves _moves;
     private StateSlot _settled;
 
-    // Whether entries replace lost ones, so that only leaders know which entries follow them.
+    // Whether the entries behind a lost one were marked as lost too. Records that replace them then tell a replay to do the same.
     private bool _isRefilling;
     private EntryRepair? _repair;
 
-    // During a replay, the commit index of the last record. That of the state file can be newer.
+    // During a replay, the commit index of the last hard state record that is older than the group's slot in the state file.
     private LogIndex _replayedCommit;
 
     internal GroupLog(WriteAheadLog log, GroupId id, int cacheBytes)
@@ -76,8 +76,11 @@ public sealed class GroupLog : IRaftStorage
     /// <summary>Whether acknowledged entries cannot be read. The node must not vote or campaign, or acknowledge later entries.</summary>
     public bool HasUnknown => _entries.HasUnknown;
 
-    // The checkpoint of the state file that includes the group, and the changes since. The log maintains them.
+    // The group's pair of slots in the state file (-1 before its first checkpoint), the number of writes to that pair, the last batch that
+    // the slots include, and whether the group has changed since.
     internal int SlotPair { get; set; } = -1;
+
+    internal bool HasSlots => SlotPair >= 0;
 
     internal ulong SlotSequence { get; set; }
 
@@ -85,12 +88,19 @@ public sealed class GroupLog : IRaftStorage
 
     internal bool IsChangedSinceSlot { get; set; } = true;
 
-    /// <summary>The record of <see cref="HardState"/>. It is not needed if <see cref="SlotBatch"/> includes its batch.</summary>
+    /// <summary>
+    /// Where the latest hard state record is stored. The record is obsolete once <see cref="SlotBatch"/> has reached its batch.
+    /// </summary>
     internal (Segment? Segment, int Offset, ulong Batch) HardStateRecord { get; private set; }
 
+    /// <summary>Whether the group has records in the open batch.</summary>
     internal bool IsTouched { get; private set; }
 
-    /// <summary>The state of the group that must not be lost, as of the last flush.</summary>
+    internal EntryTable Table => _entries;
+
+    /// <summary>
+    /// The group's hard state and first index without the changes in the open batch. A checkpoint must store only what is durable.
+    /// </summary>
     internal StateSlot Settled => IsTouched ? _settled : Slot();
 
     /// <summary>The size of the group's entries in the log, in bytes.</summary>
@@ -137,7 +147,10 @@ public sealed class GroupLog : IRaftStorage
     /// <summary>Begins or continues the repair of the unreadable entries; null if there are none.</summary>
     public EntryRepair? Repair() => HasUnknown ? _repair ??= new(_log, this) : null;
 
-    /// <summary>What is certain about the terms of the entries, for the repair of another member. Its time is linear in their number.</summary>
+    /// <summary>
+    /// The index range of each term in this log, as far as damage has left it known. Another member uses it to check copies of its lost
+    /// entries. Takes time linear in the number of entries.
+    /// </summary>
     public LogTerms ReadTerms() =>
         _repair?.Terms
         ?? new(_entries.Offset, new(Math.Clamp(HardState.Commit.Value, _entries.Offset.Value, StoredLast.Value)), _entries.TermRanges());
@@ -202,17 +215,19 @@ public sealed class GroupLog : IRaftStorage
         _entries.DropThrough(index, term);
     }
 
-    /// <summary>
-    /// Marks the entries after a lost one as lost. Without its term, it is unknown whether they follow the entry that a leader will send in
-    /// its place. They must all be fetched from a leader.
-    /// </summary>
+    /// <summary>Marks all entries after the first one with an unknown term as lost, so that a leader sends them all again.</summary>
+    /// <remarks>
+    /// Node 2 has lost index 8 with its term, and still has 9 and 10 of term 2. The leader of term 3 has replaced 8 to 10, and sends its
+    /// index 8. If that only filled the gap, node 2 would have term 3 at index 8 and term 2 at index 9: a log that no leader ever had.
+    /// </remarks>
     public void DoubtBehindLost()
     {
         foreach (var entry in _entries.Unknown())
         {
             if (entry.Term is null)
             {
-                // A repair restores the lost entry itself, which they do follow.
+                // The repair is created first, so that it knows the terms of the later entries. It restores the original entry, which they
+                // do follow.
                 _ = Repair();
                 _isRefilling = true;
                 _entries.LoseAfter(entry.Index.Value);
@@ -229,7 +244,7 @@ public sealed class GroupLog : IRaftStorage
             .Unknown()
             .Select(entry => _entries[entry.Index])
             .Count(position =>
-                position is { State: EntryState.Damaged, Offset: not 0 }
+                position is { State: EntryState.Damaged, HasRecord: true }
                 && position.Length <= bytesMax
                 && SegmentRecords.CorrectBit(_log.SegmentOf(position), position)
             );
@@ -238,7 +253,7 @@ public sealed class GroupLog : IRaftStorage
     public Entry? ReadStored(LogIndex index) =>
         index > _entries.Offset
         && index <= DurableIndex
-        && _entries[index] is { Offset: not 0 } position
+        && _entries[index] is { HasRecord: true } position
         && SegmentRecords.TryRead(_log.SegmentOf(position), Id, index, position, out var entry)
             ? entry
             : null;
@@ -258,7 +273,7 @@ public sealed class GroupLog : IRaftStorage
 
     /// <summary>Reads what is left of a damaged entry; null if it is not damaged, or its record cannot be recognized.</summary>
     public DamagedEntry? ReadDamaged(LogIndex index) =>
-        index > _entries.Offset && index <= StoredLast && _entries[index] is { State: EntryState.Damaged, Offset: not 0 } position
+        index > _entries.Offset && index <= StoredLast && _entries[index] is { State: EntryState.Damaged, HasRecord: true } position
             ? SegmentRecords.ReadDamaged(_log.SegmentOf(position), Id, index, position)
             : null;
 
@@ -270,7 +285,7 @@ public sealed class GroupLog : IRaftStorage
     public bool TryRestore(LogIndex index, ReadOnlySpan<byte> payload) =>
         index > _entries.Offset
         && index <= StoredLast
-        && _entries[index] is { State: EntryState.Damaged, Offset: not 0 } position
+        && _entries[index] is { State: EntryState.Damaged, HasRecord: true } position
         && SegmentRecords.TryRestore(_log.SegmentOf(position), position, payload);
 
     /// <summary>Says where the durable entries from an index on are stored; null if there are none.</summary>
@@ -282,7 +297,7 @@ public sealed class GroupLog : IRaftStorage
         while (stored.Next <= LastIndex && stored.Next <= DurableIndex && (stored.Bytes == 0 || stored.Bytes < bytesMax))
         {
             var position = _entries[stored.Next];
-            stored.Add(position is { State: EntryState.Known, Offset: not 0 } ? _log.SegmentOf(position) : null, position);
+            stored.Add(position is { State: EntryState.Known, HasRecord: true } ? _log.SegmentOf(position) : null, position);
         }
 
         return stored.Bytes > 0 ? stored : null;
@@ -335,17 +350,20 @@ public sealed class GroupLog : IRaftStorage
         _log.Snapshots.Completed(Id, snapshot);
     }
 
-    /// <summary>Where the payload of an entry lies, if it is durable and a part can refer to it.</summary>
+    /// <summary>
+    /// The position of an entry's payload in its segment, so that a payload file can refer to it instead of copying it. It is the default
+    /// if the entry is not durable or too small, or if the log lends no segments.
+    /// </summary>
     internal LogPosition PositionOf(LogIndex index) =>
         index > _entries.Offset
         && index <= DurableIndex
-        && _entries[index] is { State: EntryState.Known, Offset: not 0 } position
+        && _entries[index] is { State: EntryState.Known, HasRecord: true } position
         && position.Length >= _log.LentEntryBytesMin
         && _log.LendsSegments
             ? new(_log.SegmentOf(position).Number, position.Offset + RecordHeader.Bytes)
             : default;
 
-    /// <summary>Called before the group's first change since the last flush started.</summary>
+    /// <summary>Saves the state for <see cref="Settled"/>. Called before the group's first record in the open batch.</summary>
     internal void Settle()
     {
         _settled = Slot();
@@ -384,12 +402,12 @@ public sealed class GroupLog : IRaftStorage
                 ReplayEntry(header, segment, offset, isIntact);
                 break;
             case RecordType.HardState when sequence > SlotBatch:
-                HardState = HardState with { Term = header.Term, Vote = new(header.Extra), Commit = header.Index };
+                HardState = HardState with { Term = header.Term, Vote = header.Vote, Commit = header.Commit };
                 HardStateRecord = (segment, offset, sequence);
                 IsHardStateUnknown = false;
                 break;
             case RecordType.HardState:
-                _replayedCommit = header.Index;
+                _replayedCommit = header.Commit;
                 break;
             case RecordType.Lost when sequence > SlotBatch:
                 HardState = HardState with { LostUpTo = header.Index, LostIn = header.Term };
@@ -413,14 +431,18 @@ public sealed class GroupLog : IRaftStorage
         _entries.BecomeDurable();
     }
 
-    /// <summary>Handles lost batches. They may have changed everything except committed entries.</summary>
+    /// <summary>
+    /// Accounts for batches that recovery found lost. They may have changed the vote, and replaced or added any uncommitted entry.
+    /// </summary>
     internal void ReplayHole(ulong firstSequence, ulong lastSequence)
     {
-        // The state file may be newer than the lost batches.
+        // The hard state is still known if the state file was written after the lost batches.
         IsHardStateUnknown |= lastSequence > SlotBatch;
         IsTailUncertain = true;
 
-        // A later commit index may be that of entries with which the lost batches have replaced these.
+        // Only a commit index from before the lost batches counts. Suppose the replay has entries 8 to 10 of term 2 with commit index 7. A
+        // lost batch replaced them by entries of term 3, and the state file, written later, says "commit 10". Trusting that would keep the
+        // entries of term 2 as committed.
         var commit = firstSequence > SlotBatch ? HardState.Commit : _replayedCommit;
         _entries.LoseAfter(Math.Max(_entries.Offset.Value, commit.Value));
     }
@@ -430,7 +452,7 @@ public sealed class GroupLog : IRaftStorage
 
     private void EndRepair()
     {
-        _repair?.HasEnded = true;
+        _repair?.End();
         _repair = null;
     }
 

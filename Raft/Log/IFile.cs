@@ -42,6 +42,8 @@ public interface IFile : IDisposable
     /// <summary>Like <see cref="WriteAt"/>, for a long sequential write. It can pause, so that it delays no sync of the log.</summary>
     internal void WriteThrottled(ReadOnlySpan<byte> source, long offset) => WriteAt(source, offset);
 
-    /// <summary>Like <see cref="WriteAt"/>, for bytes that nobody reads.</summary>
+    /// <summary>
+    /// Like <see cref="WriteAt"/>, but bypasses the kernel's cache if it can. It is for the zeros that fill a new segment.
+    /// </summary>
     internal void WriteUncached(ReadOnlySpan<byte> source, long offset, bool isThrottled) => WriteAt(source, offset);
 }

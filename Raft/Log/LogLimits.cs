@@ -48,7 +48,10 @@ public static class LogLimits
     /// </summary>
     public const int ScarceSegments = 4;
 
-    /// <summary>If the disk has room for fewer segments than this, the log keeps ballast. No program writes so much between two looks.</summary>
+    /// <summary>
+    /// If the disk has room for fewer segments than this, the log reserves space in ballast files. The margin is so large that no other
+    /// program is likely to fill it between two checks of the free space.
+    /// </summary>
     internal const int BallastSegments = 64;
 
     /// <summary>If the disk has room for fewer segments than this, new parts copy their bytes from the log, and keep no segment.</summary>
@@ -57,10 +60,16 @@ public static class LogLimits
     /// <summary>The first format of a data folder in which parts can refer to segments.</summary>
     internal const int MapFormatMin = 10;
 
-    /// <summary>Sectors of the smallest entry to which parts refer. A batch has up to two more, so its segment would be half empty.</summary>
+    /// <summary>
+    /// The minimum size, in sectors, of an entry whose payload a part refers to instead of copying it. A batch adds up to two sectors of
+    /// overhead, so smaller entries would keep half-empty segments on the disk.
+    /// </summary>
     internal const int LentEntrySectorsMin = 3;
 
-    /// <summary>Mean bytes of a batch above which the next segment is not filled with zeros, because that would halve the rate.</summary>
+    /// <summary>
+    /// The mean batch size in bytes above which the next segment is not filled with zeros first. For such batches, writing everything twice
+    /// would halve the throughput.
+    /// </summary>
     internal const int BulkBatchBytes = 48 << 10;
 
     /// <summary>Unused segments of an earlier run that are kept for reuse: a start needs one. Others are deleted.</summary>
@@ -83,7 +92,7 @@ public static class LogLimits
     /// <summary>Bytes of a part that snapshots share. A reader holds one in memory, because it has one checksum.</summary>
     public const int PartBytesMax = 16 << 20;
 
-    /// <summary>Members that a stored configuration may name, per role.</summary>
+    /// <summary>The maximum number of members of each role in the configuration of a stored snapshot.</summary>
     public const int ConfStateNodesMax = 256;
 
     internal static void Check(int segmentBytes, int sectorBytes)

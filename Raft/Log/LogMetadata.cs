@@ -25,7 +25,10 @@ internal sealed class LogMetadata(
         }
     }
 
-    /// <summary>Lists the pieces that are at rest. Must be enumerated on the log's thread.</summary>
+    /// <summary>
+    /// Lists the identity file, the state slots and the hard state records that no write is changing. Must be enumerated on the log's
+    /// thread.
+    /// </summary>
     /// <param name="groups">All groups.</param>
     /// <param name="durable">The last batch that is on disk.</param>
     public IEnumerable<StoredMetadata> Locate(IEnumerable<GroupLog> groups, ulong durable)
@@ -58,7 +61,7 @@ internal sealed class LogMetadata(
 
     private static bool TryRewriteVote(GroupLog group)
     {
-        // A later vote may be lost, and writing this one would hide that.
+        // A newer vote may have been in a lost batch. Writing the known one again would clear that doubt.
         if (group.IsHardStateUnknown)
         {
             return false;
@@ -76,7 +79,7 @@ internal sealed class LogMetadata(
 
     private bool TryRewriteIdentity()
     {
-        // The name may lead into another folder by now.
+        // The folder may have been replaced since it was opened. The identity of another log must not be overwritten.
         health.RequireLinked(FileNames.State, state.File);
         health.RequireLinked(FileNames.Identity, file: null);
         using var file = files.Open(FileNames.Identity);

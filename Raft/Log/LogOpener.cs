@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
@@ -18,12 +19,28 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     private SegmentSizes _sizes = null!;
     private readonly SegmentLoader _loader = new(files);
 
-    // The content of the newest segment in the chain, read when it was found.
+    // The bytes of the newest segment of the chain, and how many at their end are known to be zeros.
     private byte[] _newest = [];
     private int _newestZeroBytes;
 
     // The chain, newest first: the segment, its end (zero: unknown), the number of the batch after its last, and its link record.
     private readonly List<Link> _chain = [];
+
+    /// <summary>Which segment comes next while <see cref="FindChain"/> walks from the newest segment to the oldest.</summary>
+    private enum ChainStep
+    {
+        /// <summary>The highest segment that contains a batch. The chain is still empty.</summary>
+        Newest,
+
+        /// <summary>The segment that the last link record names. The segments in between are spares.</summary>
+        Linked,
+
+        /// <summary>The segment with the next lower number, because the last link record was unreadable.</summary>
+        NextLower,
+
+        /// <summary>None. All older segments are spares.</summary>
+        Complete,
+    }
 
     private readonly record struct Link(Segment Segment, int End, ulong NextSequence, LinkRecord? Record)
     {
@@ -72,7 +89,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
 
         _sizes = new SegmentSizes(_options) { Format = _format };
         var highest = FindChain(names);
-        // The first batch is written before any snapshot.
+        // A log writes its first batch before any snapshot. So snapshots without segments mean that the segments were deleted.
         Require(_chain.Count > 0 || !names.Any(name => FileNames.TrySnapshot(name, out _, out _, out _, out _)), "its segments");
         var lacksTail = _chain.Count > 0 && SegmentHeader.IsSealed(_newest);
         if (lacksTail)
@@ -87,7 +104,6 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
 
         log.Snapshots.Load(names, _garbage);
-        var parts = log.Snapshots.Parts.Files;
         var replay = new Replayer(log);
         var last = Replay(replay, out var report);
         var next = Math.Max(1, Math.Max(last.NextSequence, Highest(static slot => slot.Batch + 1)));
@@ -104,67 +120,91 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             group.LatestSnapshot = log.Snapshots.LatestFor(group);
         }
 
-        // After a failed sync, names and slots may be readable but not on disk. They are synced here before any file is deleted because of
-        // them.
+        // After a failed sync, file names and state slots may be readable from the kernel's cache but not on disk. So they are synced
+        // before any file is deleted on their evidence.
         files.SyncFolder();
         _state!.WriteAgain(_slots);
-        var kept = _sizes.KeepsBallast ? SnapshotBallast.AtOpen(names, LengthOf, _sizes) : 0;
 
-        // The remains of a lost snapshot may be the only copy of the data.
+        var snapshotRoom = _sizes.KeepsBallast ? SnapshotBallast.AtOpen(names, LengthOf, _sizes) : 0;
+        DeleteGarbage(log);
+        if (_sizes.KeepsBallast && _chain.Count > 0 && files.FreeBytes - snapshotRoom < 2L * _sizes.Full)
+        {
+            FreeRoomOnFullDisk(log);
+        }
+
+        var bytes = ChooseSegmentBytes(log, snapshotRoom, last);
+        var skipped = TakeSkipped(bytes);
+        _spares.ForEach(name => FreeSpare(log, name, bytes));
+
+        Start(log, highest + 1, next, bytes, last);
+        Invariant.Check(log.PendingBytes == 0 && log.DurableBatch + 1 == log.OpenBatch);
+        skipped.ForEach(name => FreeSpare(log, name, bytes));
+        log.Recovery = report with { IsFresh = isFresh, DamagedSlots = _state.DamagedAtOpen };
+        return log;
+    }
+
+    /// <summary>Deletes temporary files, and unreadable or unused files of snapshots.</summary>
+    private void DeleteGarbage(WriteAheadLog log)
+    {
+        // If a group has lost its snapshot, the remains of that snapshot may be the only copy of its data, so they stay.
         var isWhole = !log.Groups.Any(static group => group.LacksSnapshot);
         foreach (var name in _garbage.Where(name => isWhole || name.EndsWith(FileNames.Temporary, StringComparison.Ordinal)))
         {
             files.Delete(name);
         }
+    }
 
-        if (_sizes.KeepsBallast && _chain.Count > 0 && files.FreeBytes - kept < 2L * _sizes.Full)
+    /// <summary>Frees disk space that holds no needed data, so that the new segment of this start fits.</summary>
+    private void FreeRoomOnFullDisk(WriteAheadLog log)
+    {
+        // Each start begins a new segment, so the unwritten rest of the newest one will never be used.
+        var written = _newest.AsSpan().LastIndexOfAnyExcept((byte)0) / _options.SectorBytes;
+        _chain[0].Segment.File.Deallocate((written + 1L) * _options.SectorBytes);
+        log.Snapshots.DeletePartial();
+
+        // Segments after the newest used one contain no batch. The small ones cannot be reused, so they are deleted.
+        foreach (var name in _spares.FindAll(name => IsLater(name) && LengthOf(name) < _sizes.Full))
         {
-            // The log never writes to this segment again.
-            var written = _newest.AsSpan().LastIndexOfAnyExcept((byte)0) / _options.SectorBytes;
-            _chain[0].Segment.File.Deallocate((written + 1L) * _options.SectorBytes);
-            log.Snapshots.DeletePartial();
-
-            // Their room is needed now. A segment without a batch can always go.
-            foreach (var name in _spares.FindAll(name => IsLater(name) && LengthOf(name) < _sizes.Full))
-            {
-                _spares.Remove(name);
-                files.Delete(name);
-            }
+            _spares.Remove(name);
+            files.Delete(name);
         }
+    }
 
+    /// <summary>Chooses the size of the new segment. It must hold the last batch again, and should leave room for a snapshot.</summary>
+    private int ChooseSegmentBytes(WriteAheadLog log, long snapshotRoom, in ScanResult last)
+    {
+        var parts = log.Snapshots.Parts.Files;
         var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full && !parts.Segments.Contains(NumberOf(name)))
             ? _sizes.Full
             : 0;
         var free = files.FreeBytes;
-        free -= kept <= free ? kept : 0;
+        free -= snapshotRoom <= free ? snapshotRoom : 0;
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(free, spareBytes));
         var repeated = last.LastRecordBytes == 0 ? 0 : last.End - last.LastStart;
 
-        // A full segment must leave room for the ballast, and for others into which it can be emptied.
+        // A full-size segment must leave room for the ballast, and for the segments to which its entries are copied when it is recycled.
         var room = Math.Min(free - _sizes.StartBallastBytes, free / 3 * 2);
-        bytes = _sizes.Within(bytes, Math.Max(room, spareBytes), bytesMin: repeated + (4 * _options.SectorBytes));
-        var skipped = TakeSkipped(bytes);
-        _spares.ForEach(Free);
+        return _sizes.Within(bytes, Math.Max(room, spareBytes), bytesMin: repeated + (4 * _options.SectorBytes));
+    }
 
-        Start(log, highest + 1, next, bytes, last);
-        skipped.ForEach(Free);
-        log.Recovery = report with { IsFresh = isFresh, DamagedSlots = _state.DamagedAtOpen };
-        return log;
-
-        void Free(string name)
+    /// <summary>Retains, reuses or deletes a segment file that is not in the chain.</summary>
+    private void FreeSpare(WriteAheadLog log, string name, int newSegmentBytes)
+    {
+        if (!log.Snapshots.Parts.Files.TryRetain(NumberOf(name)))
         {
-            if (!parts.TryRetain(NumberOf(name)))
-            {
-                // A small file reserves too little, and a young log has no use for a large one.
-                log.Reuse(name, isWanted: bytes == _sizes.Full && LengthOf(name) == _sizes.Full);
-            }
+            // Only a full-size file is worth reusing, and only if the log continues with full-size segments.
+            log.Reuse(name, isWanted: newSegmentBytes == _sizes.Full && LengthOf(name) == _sizes.Full);
         }
     }
 
     /// <summary>
-    /// Removes the segments that the newest link skips from the spares. After a failed start, that link may not be on disk. Then they have
-    /// the only durable copy of the last batch, until this start has written it again.
+    /// Takes the segments that the newest segment's link skips out of the spares, so that they are kept until this start has synced.
     /// </summary>
+    /// <remarks>
+    /// Segment 8 has only batch 40. A start copies that batch to segment 9, links 9 to 7, and its sync fails. The next start reads segment
+    /// 9 from the kernel's cache, so segment 8 looks unused. But it has the only durable copy of batch 40, and deleting it before segment
+    /// 10 is synced could lose the batch.
+    /// </remarks>
     /// <param name="bytes">The size of the new segment. Without room for it, they stay spares, and the link is synced instead.</param>
     private List<string> TakeSkipped(int bytes)
     {
@@ -186,9 +226,11 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         return skipped;
     }
 
-    /// <summary>
-    /// Starts a new segment that repeats the last batch. The link record skips the old copy, because that may not be on disk.
-    /// </summary>
+    /// <summary>Starts a new segment with a copy of the last batch, and links it to the place before the original.</summary>
+    /// <remarks>
+    /// The sync of batch 40 fails, and the process restarts. The kernel's cache still shows the batch, but a second sync would not write
+    /// it. If the node acknowledged its entries now, a power failure could lose them. The copy is a new write, whose sync can be trusted.
+    /// </remarks>
     private void Start(WriteAheadLog log, ulong number, ulong nextSequence, int bytes, in ScanResult last)
     {
         if (_chain.Count == 0)
@@ -237,7 +279,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     private static void RestoreSlot(WriteAheadLog log, int pair, in StateSlot slot)
     {
         var group = log.Group(slot.Group);
-        if (group.SlotPair >= 0)
+        if (group.HasSlots)
         {
             throw new LogFormatException($"group {slot.Group} has two pairs of state slots, {group.SlotPair} and {pair}");
         }
@@ -313,16 +355,16 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         var wanted = 0UL;
         var end = 0;
         var next = 0UL;
-        var isWholeChain = false;
+        var step = ChainStep.Newest;
         foreach (var number in numbers)
         {
-            if (isWholeChain || number < oldest || (wanted != 0 && number > wanted))
+            if (step == ChainStep.Complete || number < oldest || (step == ChainStep.Linked && number > wanted))
             {
                 _spares.Add(FileNames.Segment(number));
                 continue;
             }
 
-            if (wanted != 0 && number < wanted)
+            if (step == ChainStep.Linked && number < wanted)
             {
                 break;
             }
@@ -347,12 +389,16 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             end = link is null ? 0 : Bounded(link.Value, number);
             next = link is null ? 0 : link.Value.LastBatch + 1;
 
-            // Earlier segments were deleted or never existed. If no copy of the link can be read, the oldest existing segment is used. Data
-            // that was damaged with it is reported as lost.
-            isWholeChain = link is null ? number <= Math.Max(oldest, numbers[^1]) : wanted == 0 || wanted < oldest;
+            // The chain is complete if the link names no segment, or one that a checkpoint has freed. If the link is unreadable, the chain
+            // continues with the next lower number, and is complete at the oldest segment.
+            step = link switch
+            {
+                null => number <= Math.Max(oldest, numbers[^1]) ? ChainStep.Complete : ChainStep.NextLower,
+                _ => wanted == 0 || wanted < oldest ? ChainStep.Complete : ChainStep.Linked,
+            };
         }
 
-        if (!isWholeChain && (_chain.Count > 0 || oldest > 0))
+        if (step != ChainStep.Complete && (_chain.Count > 0 || oldest > 0))
         {
             throw new LogFormatException($"{files.Name} lacks segment {FileNames.Segment(Math.Max(oldest, wanted))}");
         }
@@ -392,7 +438,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         var length = file.Length;
         Span<byte> header = stackalloc byte[SegmentHeader.SizedBytes];
         var named = length == _sizes.Full ? 0 : SegmentHeader.ReadSize(header[..file.ReadAt(header, 0)]);
-        // A damaged header is no reason to give a segment up.
+        // If the header is damaged, the file's length is accepted as long as it is a valid size of a segment.
         if (length == _sizes.Full || (!_sizes.Pads && _sizes.IsSmall(length) && (named ?? length) == length))
         {
             return file;
@@ -488,7 +534,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     {
         if (i > 0)
         {
-            // The buffers of small segments then also hold the later ones.
+            // The buffer gets the size of the later, larger segments, so that it can be reused for them.
             var largest = Math.Max(_chain[i].Segment.Bytes, _chain[1].Segment.Bytes);
             _loader.Start(_chain[i].Segment.File, _chain[i].Segment.Number, BytesOf(_chain[i]), largest);
         }

@@ -16,8 +16,8 @@ public sealed record LogOptions
     public bool StartsSmall { get; init; }
 
     /// <summary>
-    /// Whether the log keeps about a quarter of <see cref="SegmentBytes"/> in reserve on a disk that fills, and continues in small segments. Then it can
-    /// be opened again while it lends or recycles its next segment. It needs format 4.
+    /// Whether the log reserves about a quarter of <see cref="SegmentBytes"/> in placeholder files when the disk is filling, and continues
+    /// in small segments. The reserve lets it be opened again on a full disk. It needs format 4.
     /// </summary>
     public bool KeepsBallast { get; init; }
 

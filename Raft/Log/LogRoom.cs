@@ -7,6 +7,11 @@ namespace Wetware.Raft.Log;
 /// Frees disk space: it deletes segments that no group needs, and copies the data of idle groups to the end of the log. Must be used on the
 /// log's thread, except that <see cref="RunReclaim"/> can run on another thread.
 /// </summary>
+/// <remarks>
+/// A segment is deleted only if it has no needed entry, the batch that made its last entry unneeded is durable, and the state file has the
+/// state of all groups. Suppose batch 40 compacts the last entries of segment 3. If the file were deleted before that batch is synced, a
+/// crash would leave a log that needs those entries and lacks them.
+/// </remarks>
 public sealed class LogRoom
 {
     private readonly IFileSystem _files;
@@ -22,9 +27,9 @@ public sealed class LogRoom
     private readonly Recycling _recycling;
     private readonly PartFiles _parts;
     private int _freed;
-    private bool _hasFailed;
+    private bool _hasLastReclaimFailed;
 
-    // The leaving segment whose file becomes the next one, so that nothing else can take its room.
+    // A freed segment whose file is reused for the next segment instead of deleted, so that no other program can take its space.
     private Segment? _reused;
 
     // A segment whose remaining entries are damaged and cannot be moved.
@@ -58,13 +63,19 @@ public sealed class LogRoom
     /// <summary>The room on the disk at the last <see cref="Look"/>. Any thread can read it.</summary>
     public long FreeBytes => _tail.FreeBytes;
 
-    /// <summary><see cref="ReserveBytes"/>, and a part of the next segment if <see cref="Recycle"/> can replace that.</summary>
+    /// <summary>
+    /// The bytes that can still be written on a full disk: <see cref="ReserveBytes"/>, plus a share of the next segment if
+    /// <see cref="Recycle"/> can win that space back.
+    /// </summary>
     public long UsableBytes => ReserveBytes + (CanRecycle ? Math.Min(_tail.NextBytes / 4 * 3, _segmentBytes / 8) : 0);
 
-    /// <summary>Whether the reserve of a full disk is about to end, unless a snapshot shortens the log.</summary>
+    /// <summary>Whether the disk is full, the current segment is nearly used up, and only a snapshot can free space.</summary>
     public bool IsCramped => Space != LogSpace.Enough && ReserveBytes < _segmentBytes / 8 && !CanRecycle;
 
-    /// <summary>Whether a full disk has no next segment for the moment. Few and large batches then make the reserve last.</summary>
+    /// <summary>
+    /// Whether the disk is full and the next segment is not ready. The owner should then write few, large batches, which waste less of the
+    /// current segment on padding.
+    /// </summary>
     public bool AwaitsSegment =>
         Space != LogSpace.Enough && _tail.NextBytes == 0 && (_recycling.IsRunning || ReserveBytes < _segmentBytes / 4);
 
@@ -82,12 +93,14 @@ public sealed class LogRoom
         set => _maker.ForState.GrowthBytes = value;
     }
 
-    /// <summary>Whether a snapshot is being written, or a large one has its room.</summary>
+    /// <summary>Whether a snapshot is being written, or disk space is reserved for a large one.</summary>
     public bool ExpectsSnapshot => _maker.ForState.IsInUse || _maker.ForState.Bytes > 0;
 
     private bool CanRecycle => Space != LogSpace.Enough && _segments.Oldest != _stuck && (_recycling.IsRunning || _recycling.CanFreeAll());
 
-    /// <summary>Whether the log gets its room back after a snapshot of a group that takes so much more than the last one.</summary>
+    /// <summary>
+    /// Whether the log could still recycle all its segments after a snapshot of a group that is <c>grownBytes</c> larger than the last one.
+    /// </summary>
     public bool CanAfford(GroupLog group, long grownBytes)
     {
         ArgumentNullException.ThrowIfNull(group);
@@ -96,7 +109,10 @@ public sealed class LogRoom
         return grownBytes <= _maker.ForLoan.Bytes / 2 || _recycling.CanFreeAll(grownBytes - _maker.ForLoan.Bytes, kept);
     }
 
-    /// <summary>Gives ballast, and if necessary the room of the next segment, to another file until <see cref="EndLoan"/>.</summary>
+    /// <summary>
+    /// Frees disk space for another file until <see cref="EndLoan"/>: it deletes a ballast file and, if that is too little, the prepared
+    /// next segment.
+    /// </summary>
     /// <param name="bytes">About how large that file is.</param>
     /// <returns>False if the room is too small, or in use.</returns>
     /// <exception cref="LogFailedException">The disk failed.</exception>
@@ -128,7 +144,7 @@ public sealed class LogRoom
 
         try
         {
-            // Without a next segment, commands need the rest of this one.
+            // Without a next segment, the copies go to the current one. They must leave some of it for new entries.
             var fits = _tail.NextBytes > 0 || oldest.LiveBytes + (_segmentBytes / 32) < ReserveBytes;
             return oldest != _tail.Active && (oldest.Live == 0 || (fits && MoveOldest(bytesMax)));
         }
@@ -147,7 +163,7 @@ public sealed class LogRoom
         }
     }
 
-    /// <summary>Lets the next <see cref="Look"/> make the segment again.</summary>
+    /// <summary>Ends a loan of <see cref="TryLend"/>. The next <see cref="Look"/> prepares the next segment again.</summary>
     public void EndLoan() => _tail.EndLoan();
 
     /// <summary>Checks whether there is room for the next segment. Call it from time to time.</summary>
@@ -174,7 +190,7 @@ public sealed class LogRoom
         && !CanReclaim
         && (_segments.Oldest.LiveBytes < _segments.Oldest.Bytes / 2 || IsOversized);
 
-    /// <summary>Whether the segments, less two, take more than twice the size of the needed data.</summary>
+    /// <summary>Whether the segments take more than twice the size of the needed entries, plus two full segments.</summary>
     public bool IsOversized
     {
         get
@@ -246,9 +262,9 @@ public sealed class LogRoom
             return false;
         }
 
-        if (Space != LogSpace.Enough && (_hasFailed || _groups.Any(static group => group.SlotPair < 0)))
+        if (Space != LogSpace.Enough && (_hasLastReclaimFailed || _groups.Any(static group => !group.HasSlots)))
         {
-            // The state file grows for a group's first slots.
+            // The state file grows when a group gets its first slots, so a ballast file is deleted to make room.
             _tail.ReleaseBallast();
         }
 
@@ -290,11 +306,11 @@ public sealed class LogRoom
     /// <param name="isDone">Whether <see cref="RunReclaim"/> succeeded. If not, nothing changes.</param>
     public void EndReclaim(bool isDone)
     {
-        _hasFailed = !isDone;
+        _hasLastReclaimFailed = !isDone;
         _freed = isDone ? _leaving.Count : 0;
         for (var i = 0; i < _freed; i++)
         {
-            Invariant.Check(_segments.Oldest == _leaving[i]);
+            Invariant.Check(_segments.Oldest == _leaving[i] && _leaving[i].Live == 0);
             _segments.RemoveOldest().Dispose();
         }
 

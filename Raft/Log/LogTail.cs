@@ -8,6 +8,11 @@ namespace Wetware.Raft.Log;
 /// The end of the log: the current segment, the open batch, and the batch that is being written. Must be used on the log's thread, except
 /// that <see cref="RunFlush"/> can run on another thread.
 /// </summary>
+/// <remarks>
+/// Invariants: batches have consecutive numbers, and each lies within one segment. Those up to <see cref="Durable"/> are on disk, and
+/// <see cref="Sequence"/> is the number of the open one. At most one flush is in progress, and it has all closed batches that precede the
+/// ones being collected.
+/// </remarks>
 internal sealed class LogTail(LogOptions options, SegmentTable segments, SegmentSizes sizes, SegmentMaker maker, DiskHealth health)
 {
     private BatchBuffer _building = new(options.SectorBytes);
@@ -17,13 +22,13 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     private Segment? _active;
     private int _position;
 
-    // Of the active segment.
+    // The number of closed batches in the active segment.
     private int _batches;
     private ulong _sequence;
     private ulong _nextSegment;
     private ulong _flushingThrough;
 
-    // Whether the active segment follows one that was a reserve.
+    // Whether the disk had no room for a further segment when the active one was begun.
     private bool _beganShort;
     private bool _isLending;
 
@@ -31,6 +36,20 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     private bool _isNextShrunk;
 
     private (ulong Segment, long Position) _lookedAt;
+    private FlushPhase _flushPhase;
+
+    /// <summary>The steps of a flush, which always follow in this order.</summary>
+    private enum FlushPhase : byte
+    {
+        /// <summary>No flush is in progress.</summary>
+        Idle,
+
+        /// <summary><see cref="BeginFlush"/> has closed the batches. They may not be on disk yet.</summary>
+        Closed,
+
+        /// <summary><see cref="RunFlush"/> has synced them. Only now may <see cref="EndFlush"/> report them as durable.</summary>
+        Synced,
+    }
 
     /// <summary>The segment that receives the batches.</summary>
     public Segment Active => _active!;
@@ -48,7 +67,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     public int PendingBytes => _building.Bytes;
 
     /// <summary>Whether a flush is in progress.</summary>
-    public bool IsFlushing { get; private set; }
+    public bool IsFlushing => _flushPhase != FlushPhase.Idle;
 
     /// <summary>
     /// Whether there is room for the next segment, and for one after it: a log that is opened again on a full disk needs the next one.
@@ -60,8 +79,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         : LogSpace.Full;
 
     /// <summary>
-    /// Whether the log has grown so much since the last look for room that it may need to know. Otherwise, a fast writer on a full disk
-    /// could use up the segment that the next start needs.
+    /// Whether the free disk space should be checked again, because the log has begun a segment or filled an eighth of one since the last
+    /// check. Otherwise, a fast writer on a full disk could use up the segment that the next start needs.
     /// </summary>
     public bool IsLookDue =>
         _lookedAt.Segment != _nextSegment || _position - _lookedAt.Position > Active.Bytes / LogLimits.SegmentPartBeforeNext;
@@ -69,21 +88,21 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>Bytes that can still be written without another segment.</summary>
     public int ReserveBytes => Active.Bytes - _position - PendingBytes;
 
-    /// <summary>As of the last look.</summary>
+    /// <summary>The free disk space that the log can use, as of the last <see cref="LookForRoom"/>.</summary>
     public long FreeBytes { get; private set; } = long.MaxValue;
 
     /// <summary>The size of the next segment; 0 until it is ready.</summary>
     public int NextBytes => maker.IsReady ? maker.Bytes : 0;
 
-    /// <summary>The room that further segments can have.</summary>
+    /// <summary>The disk space for further segments: the prepared one, a spare file, and the free space.</summary>
     public long RoomBytes => (maker.IsWorking ? maker.Bytes : NextBytes + Math.Min(FreeBytes, int.MaxValue)) + maker.SpareBytes;
 
-    /// <summary>Whether it has lent the room of its next segment.</summary>
+    /// <summary>Whether the space of the next segment is lent to another file, so that no segment may be prepared.</summary>
     public bool IsLending => _isLending;
 
     private bool NeedsBallast => sizes.KeepsBallast && FreeBytes < (long)LogLimits.BallastSegments * options.SegmentBytes;
 
-    /// <summary>Otherwise one small segment after another would take its room.</summary>
+    /// <summary>Whether the last free space is left to a snapshot that is being written. New small segments would use it up.</summary>
     private bool YieldsToSnapshot => FreeBytes < sizes.Smallest && maker.ForState is { WithheldBytes: > 0, IsInUse: true };
 
     private bool IsScarce => FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
@@ -119,7 +138,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>Continues in the next segment, so that the current one can be freed.</summary>
     public void Leave() => OpenBatch(0, leaves: true);
 
-    /// <summary>Whether the segments and some more room are too little for a ring with a full segment.</summary>
+    /// <summary>
+    /// Whether the existing segments plus <c>room</c> bytes are too little space to keep recycling with full-size segments.
+    /// </summary>
     public bool IsTight(long room) =>
         sizes.KeepsBallast
         && room < 2L * sizes.Full
@@ -146,8 +167,11 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
         SealOpenBatch();
         _flushingThrough = _sequence - 1;
+
+        // Recovery takes a gap in the batch numbers for lost data.
+        Invariant.Check(_building.Batches[0].Sequence == Durable + 1 && _building.Batches[^1].Sequence == _flushingThrough);
         (_building, _flushing) = (_flushing, _building);
-        IsFlushing = true;
+        _flushPhase = FlushPhase.Closed;
         return true;
     }
 
@@ -169,7 +193,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             throw health.Fail(failure);
         }
 
-        // A write to a deleted file succeeds. The check follows the write, so that no deletion before its end is missed.
+        // A write to a deleted file succeeds, but the next start would not find it. The check follows the write, so that it also notices a
+        // deletion during the write.
         foreach (ref readonly var batch in _flushing.Batches)
         {
             health.RequireLinked(batch.Segment.Name, batch.Segment.File);
@@ -179,6 +204,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
                 Seal(previous);
             }
         }
+
+        _flushPhase = FlushPhase.Synced;
     }
 
     /// <summary>Marks the closed batch as durable.</summary>
@@ -187,9 +214,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     {
         Invariant.Check(IsFlushing);
         health.ThrowIfFailed();
+        Invariant.Check(_flushPhase == FlushPhase.Synced);
         _flushing.Clear();
         Durable = _flushingThrough;
-        IsFlushing = false;
+        _flushPhase = FlushPhase.Idle;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -276,7 +304,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         return _isLending = true;
     }
 
-    /// <summary>Frees a little room, until the next segment is made.</summary>
+    /// <summary>Deletes the ballast file for small snapshots. It is created again with the next segment.</summary>
     public void ReleaseBallast()
     {
         try
@@ -291,7 +319,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     public void EndLoan() => _isLending = false;
 
-    /// <summary>What the next segment can take of some room. A full one must leave others into which it can be emptied.</summary>
+    /// <summary>
+    /// How much of the given disk space the next segment may take. If space is tight, it stays below the full size, so that other segments
+    /// fit, to which its entries can later be copied.
+    /// </summary>
     private long ShareOf(long room) => IsTight(room) ? Math.Min(room, sizes.Full / 2) : room;
 
     private void KeepRoomForSnapshot()
@@ -309,7 +340,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             maker.HoldBallast();
         }
 
-        // A disk that has filled between two looks has no ballast. It comes out of the next segment.
+        // If the disk filled up between two checks, the ballast was never created. The prepared segment is then deleted to make room for
+        // it.
         var lacksBallast = NeedsBallast && !maker.HasBallast && NextBytes > sizes.Smallest;
         var canGrow =
             _isNextShrunk
@@ -358,8 +390,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
         maker.Throttle(hasTime: !IsScarce && _position < Active.Bytes / 4 * 3);
 
-        // A log that is short gets no entries, so it would never pass its beginning.
-        // A discarded segment is replaced at once. Otherwise, its lack would later count as a full disk.
+        // The next segment is normally prepared once an eighth of this one is used. It is due at once if space is scarce, because a full
+        // disk admits no entries that would reach that mark. It is also due if the last one was discarded, whose lack would look like a
+        // full disk.
         var isDue = IsPastBeginning || IsScarce || maker.IsShort || Space != LogSpace.Enough;
         if (isDue && !maker.IsBusy && !_isLending && !YieldsToSnapshot)
         {
@@ -380,6 +413,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         if (_building.IsOpen)
         {
             _position = _building.Seal();
+            Invariant.Check(_position <= Active.Bytes);
             _sequence++;
             _batches++;
             PrepareNext();
@@ -398,7 +432,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             throw health.Fail(failure);
         }
 
-        // Until the first batch of the new segment is on disk, a recovery finds the end of the log only in this one.
+        // The old segment must not be deleted before the first batch of the new one is on disk. Until then, recovery finds the end of the
+        // log only in the old one.
         _active?.NeedUntil(_sequence);
         made.Unsealed = sizes.Format >= SegmentHeader.SealFormatMin ? segments.Newest : null;
         segments.Add(made);

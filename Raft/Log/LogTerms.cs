@@ -9,16 +9,23 @@ namespace Wetware.Raft.Log;
 public sealed record LogTerms(LogIndex Compacted, LogIndex Commit, IReadOnlyList<TermRange> Ranges)
 {
     /// <summary>
-    /// Whether an entry of any member is certainly one of this log. A leader never overwrites its entries, so a log that has one of them
-    /// has all its earlier ones too (Log Matching, section 5.3 of the Raft paper).
+    /// Whether an entry with this index and term, from any member, certainly belongs to this log. It does if this log has an entry of the
+    /// same term at that index or later (Log Matching, section 5.3 of the Raft paper).
     /// </summary>
+    /// <remarks>
+    /// This log has lost index 8, and has index 9 of term 3. A copy of index 8 with term 3 comes from the same leader, which never
+    /// overwrites its own entries, so it is the lost entry. A copy with term 2 may be one that this leader replaced, so it proves nothing.
+    /// </remarks>
     public bool Includes(LogIndex index, Term term) => Ranges.Any(range => range.Term == term && range.Last >= index);
 
     /// <summary>Whether this log certainly has another term at an index.</summary>
     public bool Contradicts(LogIndex index, Term term) =>
         Ranges.Any(range => range.Last >= index && (range.Term < term || (range.Term > term && range.First <= index)));
 
-    /// <summary>Adds what another log knows about their common prefix, which ends at an entry that both have, or have committed.</summary>
+    /// <summary>
+    /// Merges the terms that another log knows, for the prefix that both logs share. That prefix reaches up to the last entry that both are
+    /// known to have, or that both have committed.
+    /// </summary>
     internal LogTerms With(LogTerms other)
     {
         var ranges = Ranges.ToDictionary(static range => range.Term);

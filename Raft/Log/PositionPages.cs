@@ -9,7 +9,7 @@ internal sealed class PositionPages
     /// <summary>The logarithm of <see cref="PageSize"/>.</summary>
     public const int PageShift = 9;
 
-    // 6 MiB: the pages that a few busy groups free in a compaction.
+    // The maximum number of unused pages that are kept (6 MiB): about what a few busy groups free in one compaction.
     private const int SparesMax = 512;
 
     private readonly Stack<EntryPosition[]> _spares = new(SparesMax);

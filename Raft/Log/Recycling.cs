@@ -3,12 +3,13 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Plans how a log goes on without more disk space. Small batches are mostly padding, but only the oldest segment can be freed. So a pass
-/// copies the needed entries of one segment after another to the end of the log, and each freed segment takes those of the next.
+/// Plans how a log frees space on a full disk. Small batches are mostly padding, so old segments hold few needed bytes, but only the oldest
+/// segment can be freed. A pass therefore copies the needed entries of one segment after another to the end of the log. The space of each
+/// freed segment receives the entries of the next.
 /// </summary>
 internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSizes sizes, SegmentUses uses)
 {
-    // The last segment that the pass frees, and the first one that it has begun.
+    // The last segment that the current pass frees (zero if none runs), and the first segment that it fills with copies.
     private ulong _through;
     private ulong _firstWritten;
 
@@ -17,7 +18,10 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
     /// <summary>What a pass leaves free for the commands that continue meanwhile.</summary>
     private int MarginBytes => sizes.Smallest / 4 * 3;
 
-    /// <summary>Begins a pass if it at least doubles the rest of the current segment, or would soon lack room. Ends one that is complete.</summary>
+    /// <summary>
+    /// Ends a pass that is complete. Begins one if it would at least double the writable space, or if waiting would leave too little space
+    /// to run it.
+    /// </summary>
     public void Update()
     {
         if (IsRunning && (segments.Oldest.Number > _through || tail.Space == LogSpace.Enough))
@@ -43,11 +47,14 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
             && segments.Oldest.LiveBytes < Math.Min(segments.Oldest.Bytes, tail.ReserveBytes) / 2
         )
         {
-            // The disk may be full only because of this segment.
+            // A whole pass gains too little. But the oldest segment is cheap to empty, and freeing it may already end the shortage.
             (_through, _firstWritten) = (segments.Oldest.Number, tail.Active.Number + 1);
         }
     }
 
+    /// <summary>
+    /// Ends the pass, and notes the padding in the segments that it wrote, so that the next pass does not count that as a gain.
+    /// </summary>
     public void End()
     {
         foreach (var segment in segments.All)

@@ -29,7 +29,9 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
     /// <summary>The size of the needed entries in bytes. Invariant: never negative.</summary>
     public long LiveBytes { get; private set; }
 
-    /// <summary>The bytes without entries that a recycling has left in it. Another one would not free them.</summary>
+    /// <summary>
+    /// The padding that remained when entries were copied into this segment to free space. Copying them again would not free it.
+    /// </summary>
     public long SlackBytes { get; set; }
 
     /// <summary>The last batch that marks data of this segment as unneeded. It must be on disk before the file is deleted.</summary>

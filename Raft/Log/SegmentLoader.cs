@@ -14,7 +14,7 @@ internal sealed class SegmentLoader(IFileSystem files)
     private IBackgroundWork? _work;
     private byte[]? _loading;
 
-    /// <summary>Reads the start of a segment.</summary>
+    /// <summary>Reads the first bytes of a segment.</summary>
     /// <exception cref="ShortReadException">There is less.</exception>
     public Span<byte> Peek(IFile file, ulong number, int bytes)
     {

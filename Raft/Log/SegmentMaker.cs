@@ -46,22 +46,24 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <summary>The room of the file that the next full segment will reuse.</summary>
     public int SpareBytes => _spares.Count > 0 ? sizes.Full : 0;
 
-    /// <summary>Room for a small snapshot.</summary>
+    /// <summary>The ballast file that is deleted to make room for a small snapshot.</summary>
     public Ballast ForLoan => _forLoan;
 
-    /// <summary>Room for a large one.</summary>
+    /// <summary>The disk space that is reserved for a snapshot larger than a segment.</summary>
     public SnapshotBallast ForState { get; } = new(files, sizes);
 
     /// <summary>The room that the ballast for a start and a small snapshot holds.</summary>
     public int BallastBytes => _forStart.Bytes + _forLoan.Bytes;
 
-    /// <summary>Whether a start has room without the next segment.</summary>
+    /// <summary>Whether the ballast file exists that lets the log be opened again on a full disk.</summary>
     public bool HasBallast => _forStart.Bytes > 0;
 
-    /// <summary>Says whether the next segment has time, so that its zeros can yield to the log's batches.</summary>
+    /// <summary>
+    /// Sets whether the next segment is not needed soon. Then its zeros are written slowly, so that they do not delay the log's syncs.
+    /// </summary>
     public void Throttle(bool hasTime) => _isThrottled = hasTime;
 
-    /// <summary>Completes the ballast on a disk with room. Not while it <see cref="IsWorking"/>.</summary>
+    /// <summary>Creates the ballast files that are missing, if they fit. Must not be called while a segment is being prepared.</summary>
     public void HoldBallast()
     {
         _forStart.Hold(sizes.StartBallastBytes, sizes.StartBallastBytes);
@@ -115,7 +117,9 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <param name="number">Its number.</param>
     /// <param name="bytes">Its size.</param>
     /// <param name="isForBulk">Whether its batches will be so large that writing zeros first costs more than it saves.</param>
-    /// <param name="holdsBallast">Whether the ballast is completed too. That for a start comes before the segment.</param>
+    /// <param name="holdsBallast">
+    /// Whether missing ballast files are created too: the one for a restart before the segment, the one for snapshots after it.
+    /// </param>
     public void Start(ulong number, int bytes, bool isForBulk = false, bool holdsBallast = false)
     {
         Invariant.Check(_work is null);
@@ -164,7 +168,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         }
         catch (DiskFullException)
         {
-            // The failure is from the time when the work started. There may be room now.
+            // The disk was full when the preparation began, which may be long ago. So it is tried once more.
             Start(number, bytes);
             return Finish();
         }
@@ -222,7 +226,8 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
                 file.WriteAt(Zeros.Slice(0, sectorBytes), sizes.Full - sectorBytes);
             }
 
-            // The room of a new file is reserved, and reads as zeros. Its last sector gives it its length.
+            // For large batches, a new file gets no zeros: its reserved space already reads as zeros. Only its last sector is written,
+            // which sets its length.
             Fill(file, number, isForBulk && spare is null ? bytes - sectorBytes : 0, bytes, isNew: spare is null);
             files.Rename(temporary, FileNames.Segment(number));
             files.SyncFolder();
@@ -264,7 +269,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
             file.WriteUncached(Zeros.Slice(0, Math.Min(ChunkBytes, bytes - at)), at, _isThrottled);
             if (at / ChunkBytes % ChunksPerSync == ChunksPerSync - 1)
             {
-                // Writes in small parts, so that the log's own syncs do not wait behind a large one.
+                // Syncing every few chunks keeps the log's own syncs from waiting behind one large flush.
                 file.Sync();
             }
         }

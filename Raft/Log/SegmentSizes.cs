@@ -37,10 +37,13 @@ internal sealed class SegmentSizes(LogOptions options)
 
     public int Smallest => Full / Growth / Growth;
 
-    /// <summary>With the other ballast, a segment of the middle size, in which a start can repeat a large batch.</summary>
+    /// <summary>
+    /// The size of the ballast file for a restart. Together with the other ballast, it frees room for a medium segment, into which a start
+    /// can copy a large last batch.
+    /// </summary>
     public int StartBallastBytes => (Growth - 1) * Smallest;
 
-    /// <summary>The smallest segment, and some small files.</summary>
+    /// <summary>The size of the ballast file that is lent to snapshots: the smallest segment, plus an eighth for small files.</summary>
     public int LoanBallastBytes => Smallest + (Smallest / 8);
 
     private bool CanVary => Smallest % options.SectorBytes == 0 && Smallest >= LogLimits.SegmentSectorsMin * options.SectorBytes;
@@ -59,7 +62,10 @@ internal sealed class SegmentSizes(LogOptions options)
     /// <summary>The size of the segment after one that fills up.</summary>
     public int After(int bytes, long freeBytes) => bytes < Full && !Pads && MayBeSmall(freeBytes) ? bytes * Growth : Full;
 
-    /// <summary>The largest size up to a wanted one for which a full disk has room, or else the smallest that is not below a minimum.</summary>
+    /// <summary>
+    /// The largest segment size up to <c>wanted</c> that fits in the free space. If none fits, the smallest size that is at least
+    /// <c>bytesMin</c>.
+    /// </summary>
     public int Within(int wanted, long freeBytes, int bytesMin = 0)
     {
         while (KeepsBallast && wanted > freeBytes && wanted / Growth >= Math.Max(Smallest, bytesMin))

@@ -17,7 +17,9 @@ internal sealed class SegmentTable
 
     public Segment? Newest { get; private set; }
 
-    /// <summary>The oldest first; only for reading. An interface would box its enumerator in each turn of the loop.</summary>
+    /// <summary>
+    /// All segments, the oldest first. Callers must not change the queue. It is no interface, whose enumerator would allocate.
+    /// </summary>
     public Queue<Segment> All => _inOrder;
 
     public Segment this[uint lowNumber]

@@ -1,15 +1,17 @@
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Keeps room for a snapshot that is too large to borrow the next segment. Without one, a full disk could never shorten its log. Files keep
-/// the room from other programs, in pieces that follow the size of the state. What they lack is kept from the log. Must be used on the
-/// log's thread.
+/// Reserves disk space for a snapshot that is larger than a segment. Without a snapshot, a log on a full disk could never be shortened.
+/// Placeholder files keep the space from other programs, and their number follows the size of the state. Space that they do not cover yet
+/// is only withheld from the log's own segments. Must be used on the log's thread.
 /// </summary>
 internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
 {
     private const string Purpose = "state-";
 
-    /// <summary>Also the most that one look adds.</summary>
+    /// <summary>
+    /// Placeholder files for each full segment of reserved space. One call of <see cref="Adjust"/> creates at most so many.
+    /// </summary>
     private const int PiecesPerSegment = 4;
 
     private readonly Stack<Ballast> _pieces = new();
@@ -21,13 +23,15 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
     /// <inheritdoc cref="LogRoom.SnapshotGrowthBytes"/>
     public long GrowthBytes { get; set; }
 
-    /// <summary>Free room that does not count as free, as of the last <see cref="Adjust"/>.</summary>
+    /// <summary>Free disk space that the log must not use for segments, as of the last <see cref="Adjust"/>.</summary>
     public long WithheldBytes { get; private set; }
 
-    /// <summary>The room that it holds or withholds.</summary>
+    /// <summary>All reserved space: the placeholder files and <see cref="WithheldBytes"/>.</summary>
     public long Bytes => HeldBytes + WithheldBytes;
 
-    /// <summary>Whether it needs the room of the next segment, and the log has two others.</summary>
+    /// <summary>
+    /// Whether the snapshot only fits if the prepared next segment is deleted, and the log has two full segments without that one.
+    /// </summary>
     public bool IsShort { get; private set; }
 
     /// <summary>Whether a snapshot is being written.</summary>
@@ -37,7 +41,10 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
 
     private long HeldBytes => (long)_pieces.Count * PieceBytes;
 
-    /// <summary>The room that a start should leave, before it knows the state: that of the last run, or of the largest snapshot.</summary>
+    /// <summary>
+    /// The space to reserve while the log is opened and the size of the state is unknown: as much as the last run reserved, or the largest
+    /// snapshot file that exceeds a segment.
+    /// </summary>
     public static long AtOpen(IReadOnlyList<string> names, Func<string, long> lengthOf, SegmentSizes sizes) =>
         names
             .Where(static name => FileNames.TrySnapshot(name, out _, out _, out _, out _))
@@ -46,7 +53,7 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
             .Append(names.Where(static name => name.StartsWith(Ballast.Prefix + Purpose, StringComparison.Ordinal)).Sum(lengthOf))
             .Max();
 
-    /// <summary>Deletes the files for a snapshot that begins, unless the disk has enough room.</summary>
+    /// <summary>Deletes the placeholder files because a snapshot begins, unless the disk has enough room anyway.</summary>
     public void Lend()
     {
         if (_pieces.Count > 0 && files.FreeBytes < SnapshotBytes + (2L * sizes.Full))
@@ -56,17 +63,17 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
         }
     }
 
-    /// <summary>Creates no file until a snapshot is written.</summary>
+    /// <summary>Registers a snapshot that is being written. No placeholder file is created until it has ended.</summary>
     public void Await(SnapshotWriter begun)
     {
         _writers.RemoveAll(static writer => !writer.IsOpen);
         _writers.Add(begun);
     }
 
-    /// <summary>Takes a step towards the wanted size.</summary>
-    /// <param name="segments">The log. It can always go on with two full segments, and gets the room for these first.</param>
+    /// <summary>Creates or deletes some placeholder files, so that the reserve approaches the size of the next snapshot.</summary>
+    /// <param name="segments">The segments of the log. Space for two full ones has priority over this reserve.</param>
     /// <param name="nextBytes">The size of its next segment, which a snapshot can borrow.</param>
-    /// <param name="otherBytes">What the other ballast lacks. That comes first too.</param>
+    /// <param name="otherBytes">The space that the other ballast files still need, which has priority too.</param>
     public void Adjust(SegmentTable segments, int nextBytes, int otherBytes)
     {
         _writers.RemoveAll(static writer => !writer.IsOpen);
@@ -92,7 +99,8 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
             return;
         }
 
-        // The snapshot after this one needs the same room. A further piece is for small segments, and for growth between two looks.
+        // The reserve covers the unwritten rest of the snapshot, and the growth of the state since the last one. One more piece allows for
+        // small segments, and for growth until the next call.
         var wanted = unwritten + Math.Max(0, GrowthBytes - Math.Max(0, surplus)) + PieceBytes;
         var owedBytes = Math.Max(0, -surplus) + otherBytes;
         IsShort = unwritten - HeldBytes - leaving > free && surplus >= nextBytes;

@@ -8,7 +8,7 @@ namespace Wetware.Raft.Log;
 /// <param name="file">The file, which the caller closes.</param>
 /// <param name="name">Its name in messages.</param>
 /// <param name="header">Its header.</param>
-/// <param name="store">Learns of damage; null if the file is in no store.</param>
+/// <param name="store">The store to which damage is reported; null if the file is in none.</param>
 internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader header, PartStore? store)
 {
     private readonly long _tableAt = header.DataBytes - header.PartBytes;

@@ -173,7 +173,7 @@ public sealed class SnapshotStore
         }
     }
 
-    /// <summary>Called when a writer has completed the snapshot and it is in use.</summary>
+    /// <summary>Registers a complete snapshot that its group has begun to use.</summary>
     internal void Completed(GroupId group, Snapshot snapshot)
     {
         var (index, term, _) = snapshot.Metadata;

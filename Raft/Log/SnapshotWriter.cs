@@ -46,7 +46,7 @@ public sealed class SnapshotWriter : IDisposable
         }
         catch (DiskFullException)
         {
-            // Each attempt would leave an empty file.
+            // The new file is deleted. Otherwise, each attempt on a full disk would leave an empty one behind.
             _file.Dispose();
             if (!isPartial)
             {
@@ -181,7 +181,7 @@ public sealed class SnapshotWriter : IDisposable
         _filled = 0;
         if (_chunks % ChunksPerSync == 0)
         {
-            // Writes in small parts, so that the log's own syncs do not wait behind a large one.
+            // Syncing every few chunks keeps the log's own syncs from waiting behind one large flush.
             _file.Sync();
         }
     }
@@ -207,8 +207,8 @@ public sealed class SnapshotWriter : IDisposable
                 return;
             }
 
-            // The header is written again. After a failed sync, a file may show bytes that are not on disk, and that no later sync would
-            // write.
+            // Each chunk that is kept is written again. After a failed sync, a file may show bytes that are not on disk, and that no later
+            // sync would write.
             Checksum = Crc32C.Append(Checksum, data);
             _file.WriteAt(_buffer, SnapshotChunk.OffsetOf(_chunks));
             _chunks++;

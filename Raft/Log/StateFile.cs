@@ -2,7 +2,9 @@ using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>The file of state slots, two for each group.</summary>
+/// <summary>
+/// The file with each group's hard state and first index as of the last checkpoint. A group has a pair of slots, in separate sectors.
+/// </summary>
 internal sealed class StateFile : IDisposable
 {
     private readonly IFile _file;
@@ -24,10 +26,10 @@ internal sealed class StateFile : IDisposable
 
     public IFile File => _file;
 
-    /// <summary>The pairs in which one slot was damaged when the file was opened.</summary>
+    /// <summary>The number of slot pairs that had a damaged slot when the file was opened.</summary>
     public int DamagedAtOpen { get; private set; }
 
-    /// <summary>What each slot must contain.</summary>
+    /// <summary>What was last written to each slot, from which a damaged one is repaired.</summary>
     public IReadOnlyDictionary<(int Pair, int Twin), StateSlot> Written => _written;
 
     /// <summary>Creates an empty state file. The caller must sync the folder.</summary>
@@ -95,8 +97,8 @@ internal sealed class StateFile : IDisposable
     public void Sync() => _file.Sync();
 
     /// <summary>
-    /// Writes and syncs the slots that were read. After a failed sync, a slot may be readable but not on disk, and segments that it marks
-    /// as unneeded can only be deleted when it is. The slot that was not used is written first.
+    /// Rewrites and syncs the slots that were read at the start. After a failed sync, a slot may be readable but not on disk, and segments
+    /// may only be deleted on the word of a durable slot. In each pair, the slot that recovery did not use is written first.
     /// </summary>
     public void WriteAgain(List<(int Pair, StateSlot Slot)> slots)
     {

@@ -84,13 +84,18 @@ public sealed class WriteAheadLog : IDisposable
     /// </summary>
     public bool IsDamaged { get; internal set; }
 
-    /// <summary>Whether new parts can leave their bytes in segments. The log of a disk that is filling needs each one back.</summary>
+    /// <summary>
+    /// Whether new payload files may refer to bytes in segments instead of copying them. That keeps those segments on the disk, so it stops
+    /// when free space runs low.
+    /// </summary>
     internal bool LendsSegments => Format >= LogLimits.MapFormatMin && _tail.FreeBytes >= (long)LogLimits.LendingSegmentsMin * _sizes.Full;
 
     /// <inheritdoc cref="LogLimits.LentEntrySectorsMin"/>
     internal int LentEntryBytesMin => LogLimits.LentEntrySectorsMin * _options.SectorBytes;
 
     internal PositionPages PositionPages { get; } = new();
+
+    internal SegmentTable Segments => _segments;
 
     /// <summary>The number of the open batch, or of the next one.</summary>
     internal ulong OpenBatch => _tail.Sequence;
@@ -281,8 +286,8 @@ public sealed class WriteAheadLog : IDisposable
     internal void Reuse(string name, bool isWanted) => _maker.Reuse(name, isWanted);
 
     /// <summary>
-    /// Called once, after everything stored was replayed. Starts a new segment, linked to the end of the log before the batch with the
-    /// given records, and repeats that batch.
+    /// Starts the first segment of this run, writes the given records of the last batch to it again, and syncs. Called once, after the
+    /// replay. The segment is linked to the place before the original batch.
     /// </summary>
     internal void Start(ulong number, ulong sequence, ulong previous, int end, int bytes, ReadOnlySpan<byte> records)
     {
@@ -304,7 +309,7 @@ public sealed class WriteAheadLog : IDisposable
             return;
         }
 
-        // The batch had room together with a link record, or started after one. So it also fits here.
+        // The new segment was chosen large enough for the last batch and a link record.
         Invariant.Check(_tail.Fits(payload.Length));
         var copy = header with { Batch = _tail.BatchNumber };
         var offset = _tail.Add(copy, payload);

@@ -1,6 +1,6 @@
 namespace Wetware.Raft.Quorums;
 
-/// <summary>Where a vote stands.</summary>
+/// <summary>The state of an election, from the answers so far.</summary>
 internal enum VoteResult : byte
 {
     /// <summary>The missing answers will decide.</summary>

@@ -64,7 +64,7 @@ internal sealed class Progress(NodeId id, int inflightMessagesMax, ulong infligh
     public static Progress ForNewMember(NodeId id, LogIndex lastIndex, int inflightMessagesMax, ulong inflightBytesMax) =>
         new(id, inflightMessagesMax, inflightBytesMax) { Next = lastIndex < new LogIndex(1) ? new(1) : lastIndex, RecentActive = true };
 
-    /// <summary>Resets the progress after a change of this node's term or role.</summary>
+    /// <summary>Forgets what is known about the member, after a change of this node's term or role.</summary>
     public void Reset(LogIndex match, LogIndex next)
     {
         Invariant.Check(match < next);
@@ -187,7 +187,7 @@ internal sealed class Progress(NodeId id, int inflightMessagesMax, ulong infligh
     /// <summary>Records that the follower has answered a heartbeat round. Late answers to older rounds have no effect.</summary>
     public void AckRound(ulong round) => AckedRound = Math.Max(AckedRound, round);
 
-    /// <summary>As etcd/raft prints a progress.</summary>
+    /// <summary>Formats the progress as etcd/raft does, so that its test scenarios can be compared.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();

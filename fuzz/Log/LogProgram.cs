@@ -59,6 +59,7 @@ internal sealed class LogProgram
     public void Commit(WriteAheadLog log)
     {
         log.Commit();
+        LogInvariants.Check(log);
         Acknowledge(Current);
     }
 
@@ -69,8 +70,11 @@ internal sealed class LogProgram
     }
 
     /// <summary>The index of the possible state that a recovered log shows; -1 for none.</summary>
-    public int Find(WriteAheadLog log) =>
-        Possible.FindLastIndex(state => Enumerable.Range(0, Groups).All(i => state[i].Matches(Group(log, i))));
+    public int Find(WriteAheadLog log)
+    {
+        LogInvariants.Check(log);
+        return Possible.FindLastIndex(state => Enumerable.Range(0, Groups).All(i => state[i].Matches(Group(log, i))));
+    }
 
     private void Step(WriteAheadLog log, ulong kind)
     {

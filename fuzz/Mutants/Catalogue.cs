@@ -152,7 +152,7 @@ internal static class Catalogue
             "Debt.Claim(default, state.LostIn);",
             World.Operator
         ),
-        new("restart-without-questions", "Raft/Consensus/RollCall.cs", "IsOpen = true;", "IsOpen = false;", World.Operator),
+        new("restart-without-questions", "Raft/Consensus/RollCall.cs", "_phase = Phase.Asking;", "", World.Operator),
         // The log.
         new(
             "no-sync",
@@ -169,7 +169,7 @@ internal static class Catalogue
             "                batch.Segment.File.WriteDurably(_flushing[batch], batch.FileStart);\n            }\n        }\n"
                 + "        catch (IOException)\n        {\n        }"
         ),
-        new("vote-forgotten-by-restart", "Raft/Log/GroupLog.cs", "Vote = new(header.Extra)", "Vote = NodeId.None"),
+        new("vote-forgotten-by-restart", "Raft/Log/GroupLog.cs", "Vote = header.Vote", "Vote = NodeId.None"),
         new(
             "last-batch-not-said-again",
             "Raft/Log/WriteAheadLog.cs",
@@ -212,9 +212,10 @@ internal static class Catalogue
         new(
             "segment-freed-before-release",
             "Raft/Log/LogRoom.cs",
-            "_checkpoint.Write(); foreach (var segment in _leaving.Where(segment => segment != _reused)) "
+            "_checkpoint.Write(); "
+                + "foreach (var segment in _leaving.Where(segment => segment != _reused && !_parts.TryRetain(segment.Number))) "
                 + "{ _files.Delete(FileNames.Segment(segment.Number)); }",
-            "foreach (var segment in _leaving.Where(segment => segment != _reused)) "
+            "foreach (var segment in _leaving.Where(segment => segment != _reused && !_parts.TryRetain(segment.Number))) "
                 + "{ _files.Delete(FileNames.Segment(segment.Number)); } _checkpoint.Write();",
             World.Reclaims
         ),
@@ -261,7 +262,7 @@ internal static class Catalogue
         new(
             "snapshot-of-wrong-index",
             "Node/Runtime/Consensus/Snapshots/GroupSnapshots.cs",
-            "new SnapshotMetadata(applied, term, node.ConfState)",
+            "new(applied, term, node.ConfState)",
             "new SnapshotMetadata(applied.Previous, term, node.ConfState)"
         ),
         new(
@@ -301,7 +302,7 @@ internal static class Catalogue
         new(
             "snapshot-one-entry-ahead",
             "Node/Runtime/Consensus/Snapshots/GroupSnapshots.cs",
-            "new SnapshotMetadata(applied, term, node.ConfState)",
+            "new(applied, term, node.ConfState)",
             "new SnapshotMetadata(applied.Next, term, node.ConfState)"
         ),
         new(

@@ -57,7 +57,7 @@ internal static class QueueMutants
         ),
         (new("captured-memory-reused", "Queue/Storage/ChunkCache.cs", "&& !chunk.IsShared", ""), Disk),
         (new("captured-file-deleted", "Queue/Storage/PayloadStore.cs", "if (IsFrozen) { _retired", "if (_isDisposed) { _retired"), Disk),
-        (new("part-not-synced", "Raft/Log/Files/PartStore.cs", "file.Sync();", ""), Disk),
+        (new("part-not-synced", "Raft/Log/Files/PartFiles.cs", "file.Sync();", ""), Disk),
         (new("snapshot-does-not-hold-parts", "Raft/Log/SnapshotWriter.cs", "_store.HoldFor(name, _table.Parts);", ""), Disk),
         (new("parts-outlive-their-snapshot", "Raft/Log/SnapshotStore.cs", "Parts.ReleaseFor(name);", ""), Disk),
     ];

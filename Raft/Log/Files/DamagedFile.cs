@@ -7,7 +7,7 @@ namespace Wetware.Raft.Log.Files;
 /// <param name="Reason">What is wrong with it, for people.</param>
 public sealed record DamagedFile(string Name, string Reason)
 {
-    /// <summary>Whether no snapshot needed it when the damage was found. Then a start builds its content again.</summary>
+    /// <summary>Whether no stored snapshot referred to the file when the damage was found. Then a restart rebuilds its content.</summary>
     public bool CanBeRebuilt { get; init; }
 
     /// <summary>The groups whose stored snapshots need it now.</summary>

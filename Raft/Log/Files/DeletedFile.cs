@@ -8,18 +8,19 @@ namespace Wetware.Raft.Log.Files;
 /// </summary>
 internal static class DeletedFile
 {
-    /// <summary>The size from which on that is worth a thread.</summary>
+    /// <summary>The minimum size of a file that is freed in the background.</summary>
     public const long LargeBytes = 4 << 20;
 
-    /// <summary>Freeing blocks is about so many times as fast as writing them.</summary>
+    /// <summary>How many times more bytes a step may free than a throttled write may write. Freeing is about that much faster.</summary>
     private const int WritesPerStep = 4;
 
-    /// <summary>The size from which on a close can take longer than a heartbeat.</summary>
+    /// <summary>The minimum size of a file whose close can take longer than a heartbeat, and so gets its own thread.</summary>
     private const long SlowBytes = 32 << 20;
 
     public static void Close(SafeFileHandle file, DiskThrottle? throttle)
     {
-        // A reader, such as a backup, must find all bytes. So a file stays whole if the system does not tell.
+        // Another reader, such as a backup, must still find all bytes. So the file is only truncated if it is known to be open nowhere
+        // else.
         var isShared = NativeDisk.IsOpenElsewhere(file);
         if (isShared == false && throttle is { HasRoom: true })
         {

@@ -17,7 +17,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle?
 
     public long Length => RandomAccess.GetLength(handle);
 
-    /// <summary>The base library has an exception of its own for a denied access. For the log, it is a failure like any other.</summary>
+    /// <summary>Converts a denied access to an <see cref="IOException"/>, so that the log handles it like any other disk failure.</summary>
     public static IOException Denied(string path, UnauthorizedAccessException failure) =>
         new($"{path}: permission denied; the user that runs this node must be able to write there", failure);
 
@@ -119,7 +119,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle?
             _stepped += piece.Length;
             if (_stepped >= step)
             {
-                // The next write may continue the last page.
+                // The last, partial page is left out of the writeback, because the next write may add to it.
                 NativeDisk.StartWriteback(to, 0, offset & -Environment.SystemPageSize);
                 _stepped = 0;
                 limit?.Pause();
@@ -170,7 +170,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle?
         }
         catch (ArgumentOutOfRangeException failure)
         {
-            // The base library's exception if the system limits the size of files.
+            // .NET throws this when the write exceeds the system's limit on the size of files.
             throw new IOException($"{path} cannot grow: {failure.Message}", failure);
         }
     }

@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log.Files;
 /// <summary>A folder on a real disk. Only the current user can read its files (mode 0600).</summary>
 public sealed class DiskFileSystem : IFileSystem
 {
-    /// <summary>With less free space, the caller of a deletion may need its room at once.</summary>
+    /// <summary>The free space below which deleted files are freed at once instead of in the background.</summary>
     private const long AmpleBytes = 1L << 30;
 
     private readonly string _folder;
@@ -80,7 +80,7 @@ public sealed class DiskFileSystem : IFileSystem
             );
             return new DiskFile(Own(file), PathOf(name), _throttle);
         }
-        // The base library does not report why a file's room could not be reserved.
+        // .NET does not say why a preallocation failed, so the free space is checked too.
         catch (IOException failure) when (DiskSync.IsFull(failure) || FreeBytes < bytes)
         {
             throw new DiskFullException($"no room for {name} ({bytes} bytes) in {_folder}", failure);

@@ -8,16 +8,16 @@ namespace Wetware.Raft.Log.Files;
 /// <param name="hasRoom">Returns <see cref="HasRoom"/>.</param>
 internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
 {
-    /// <summary>A slow SSD writes this in about the time of two syncs.</summary>
+    /// <summary>The smallest step of a background write. A slow SSD writes it in about the time of two syncs.</summary>
     public const int StepBytesMin = 128 << 10;
 
     /// <summary>The log's rate is measured in windows of this length.</summary>
     private const int WindowMilliseconds = 50;
 
-    /// <summary>Syncs in a window from which on the log is busy.</summary>
+    /// <summary>The number of syncs in one window at which the log counts as busy.</summary>
     private const int BusySyncs = 4;
 
-    /// <summary>The pauses let each background writer be so many times as fast as the log, so that it keeps up.</summary>
+    /// <summary>How many times the log's byte rate each background writer may reach, so that it keeps up with the log.</summary>
     private const int Headroom = 4;
 
     private const int PauseMilliseconds = 2;
@@ -27,7 +27,7 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
     private (int Syncs, long Bytes) _current;
     private (int Syncs, long Bytes) _last;
 
-    /// <summary>Whether nobody needs the room of a deleted file at once.</summary>
+    /// <summary>Whether the disk has so much free space that deleted files can be freed slowly.</summary>
     public bool HasRoom => hasRoom();
 
     /// <summary>How much background work may write between two pauses; null for no limit.</summary>
@@ -44,7 +44,7 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
                     return null;
                 }
 
-                // Large batches take long anyway.
+                // A step is at least two average batches. A log with large batches has slow syncs anyway, so it hardly notices.
                 var step = Math.Max(bytes * Headroom * PauseMilliseconds / WindowMilliseconds, 2 * bytes / syncs);
                 return (int)((step / StepBytesMin) + 1) * StepBytesMin;
             }
@@ -61,7 +61,7 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
         }
     }
 
-    /// <summary>Leaves the disk to the log for a moment, if that is busy.</summary>
+    /// <summary>Sleeps briefly if the log is busy, so that its syncs get the disk.</summary>
     public void Pause()
     {
         if (StepBytes is not null)

@@ -21,13 +21,13 @@ internal static class ExtentMap
     /// <summary>Bytes of the three varints of a piece, each below 2^31.</summary>
     private const int PieceBytesMax = 15;
 
-    /// <summary>Bytes between two extents that are read with them, because a second read would take longer.</summary>
+    /// <summary>The largest gap between two extents that one read spans. Reading the gap is faster than a second read.</summary>
     private const int GapBytesMax = 32 << 10;
 
     /// <summary>Bytes of one read of several extents.</summary>
     private const int WindowBytesMax = 512 << 10;
 
-    /// <summary>The segment that has most bytes of a part; 0 if none has half of them.</summary>
+    /// <summary>The segment that holds more than half of a part's bytes in consecutive extents; 0 if there is none.</summary>
     public static ulong ChooseSegment(ReadOnlySpan<LogExtent> logged, int partBytes)
     {
         var segment = 0UL;
@@ -121,7 +121,7 @@ internal static class ExtentMap
     /// <returns>Whether the pieces reach its end.</returns>
     private static bool TryCopyOwn(ReadOnlySpan<byte> pieces, int position, Span<byte> destination, List<LogExtent> extents)
     {
-        // Relative to the destination, so it is negative before that.
+        // The current position in the part, relative to the start of the requested range. It is negative before that range.
         var at = (long)-position;
         var segmentAt = 0L;
         while (at < destination.Length)

@@ -25,7 +25,7 @@ internal sealed unsafe partial class FileLink
     private readonly string _path;
     private readonly byte[] _nativePath;
 
-    /// <summary>Zero if the system does not tell.</summary>
+    /// <summary>The inode number of the open file; zero if the system does not report it.</summary>
     private readonly ulong _inode;
 
     public FileLink(SafeFileHandle file, string folder, string name)
@@ -67,7 +67,10 @@ internal sealed unsafe partial class FileLink
         }
     }
 
-    /// <summary>Asks for no times: after such a query, Linux would update the inode at the next write. Returns zero on failure.</summary>
+    /// <summary>
+    /// Returns the inode number of a file; zero on failure. It asks for no timestamps, because Linux would then update the inode at the
+    /// next write.
+    /// </summary>
     private static ulong InodeOf(int descriptor, ReadOnlySpan<byte> path, int flags)
     {
         var status = stackalloc ulong[StatusBytes / sizeof(ulong)];

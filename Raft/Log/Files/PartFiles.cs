@@ -13,7 +13,7 @@ namespace Wetware.Raft.Log.Files;
 /// </remarks>
 internal sealed class PartFiles(IFileSystem files)
 {
-    // Held while a name is created, changed or deleted, so that none of that happens after the folder has passed to the next log.
+    // Held while a file is created, renamed or deleted. So none of that happens after Close, when another log may own the folder.
     private readonly Lock _names = new();
     private bool _isClosed;
 
@@ -34,7 +34,7 @@ internal sealed class PartFiles(IFileSystem files)
         return numbers;
     }
 
-    /// <summary>Learns the files of the folder.</summary>
+    /// <summary>Registers the maps and retained segments that a start finds in the folder.</summary>
     /// <param name="names">All files.</param>
     /// <param name="used">The parts that snapshots may need, by their numbers.</param>
     /// <returns>The files that can be deleted.</returns>
@@ -122,7 +122,10 @@ internal sealed class PartFiles(IFileSystem files)
             }
         });
 
-    /// <summary>Takes over a segment that the log has freed, if a part lies in it. Otherwise the log can delete or reuse the file.</summary>
+    /// <summary>
+    /// Renames a segment that the log has freed to a retained one, if a part has bytes in it. Returns false if none has. Then the log can
+    /// delete or reuse the file.
+    /// </summary>
     public bool TryRetain(ulong segment)
     {
         lock (_names)
@@ -214,7 +217,9 @@ internal sealed class PartFiles(IFileSystem files)
     private static string NameOf((ulong Segment, bool IsRetained) place) =>
         place.IsRetained ? FileNames.Retained(place.Segment) : FileNames.Segment(place.Segment);
 
-    /// <summary>A change of a name and that of the list happen under one lock, so this sees both or neither.</summary>
+    /// <summary>
+    /// Whether a part's bytes have moved to another file. It takes the lock of renames, so it never sees a half-finished move.
+    /// </summary>
     private bool HasMoved(ulong part, (ulong Segment, bool IsRetained) from)
     {
         lock (_names)

@@ -10,7 +10,7 @@ public sealed class PartStore
 {
     private readonly IFileSystem _files;
 
-    // Never held while the disk is awaited, because the consensus loop takes it.
+    // Never held during disk I/O, because the consensus loop takes this lock.
     private readonly Lock _gate = new();
 
     private readonly Dictionary<ulong, int> _users = [];
@@ -66,7 +66,9 @@ public sealed class PartStore
     /// <exception cref="DiskFullException">There is no room.</exception>
     public IStoredBytes Write(ReadOnlySpan<byte> bytes) => Write(bytes, logged: []);
 
-    /// <summary>The same for a part that can leave some ranges of its bytes in the log.</summary>
+    /// <summary>
+    /// Writes and syncs a new part. Its ranges in <c>logged</c> are in the log already, and may be referred to instead of copied.
+    /// </summary>
     internal IStoredBytes Write(ReadOnlySpan<byte> bytes, ReadOnlySpan<LogExtent> logged)
     {
         Invariant.Check(bytes.Length is > 0 and <= LogLimits.PartBytesMax);
@@ -93,7 +95,9 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Ends the suspicion, after the snapshots in use were verified or replaced.</summary>
+    /// <summary>
+    /// Clears <see cref="IsSuspect"/> and the list of damaged files. Call it after the snapshots in use were verified or replaced.
+    /// </summary>
     public void Trust()
     {
         lock (_gate)
@@ -138,7 +142,7 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Learns the files of the folder, and which snapshots refer to them.</summary>
+    /// <summary>Registers the parts that a start finds in the folder, and which snapshots refer to them.</summary>
     /// <param name="names">All files.</param>
     /// <param name="snapshots">The parts of each snapshot; null if damage hides them.</param>
     /// <returns>The files that can be deleted.</returns>
@@ -256,7 +260,7 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Called when a snapshot's file is gone.</summary>
+    /// <summary>Releases the parts that a snapshot held. Called when its file has been deleted.</summary>
     internal void ReleaseFor(string snapshot)
     {
         List<PartReference>? parts;
@@ -324,7 +328,9 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Called when a part or a snapshot is damaged.</summary>
+    /// <summary>
+    /// Records that a part or a snapshot is damaged. If <see cref="Damaged"/> is set, it also marks the folder as suspect and calls that.
+    /// </summary>
     internal void Report(string name, string reason)
     {
         lock (_gate)
@@ -348,7 +354,7 @@ public sealed class PartStore
         }
         catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
         {
-            // The next run finds the damage again.
+            // Without the marker file, the next run finds the damage when it reads the file.
         }
 
         damaged(reason);
@@ -362,7 +368,7 @@ public sealed class PartStore
     /// its part on the disk, and not its segment. Call it once a second.
     /// </summary>
     /// <param name="isUrgent">Whether the disk is short of room.</param>
-    /// <param name="prepare">Learns how many bytes will be written, before that begins.</param>
+    /// <param name="prepare">Called with the number of bytes that will be copied, before the copying begins.</param>
     internal void Compact(bool isUrgent, Action<long>? prepare = null)
     {
         if (!IsCompacting && Files.Segments.Look(isUrgent) is [_, ..] parts)
@@ -492,7 +498,7 @@ public sealed class PartStore
 
         public void Read(long position, Span<byte> destination)
         {
-            // A read ahead can run while the user releases the part. It must not take the deletion for damage.
+            // A prefetch can run while the owner releases the part. The hold keeps the file, whose deletion would look like damage.
             store.Hold([reference]);
             try
             {
@@ -508,7 +514,7 @@ public sealed class PartStore
             }
         }
 
-        // A whole part is left to Read, which reports its damage.
+        // A read of the whole part must verify its checksum, so only partial reads take this shortcut.
         public bool TryReadCached(long position, Span<byte> destination) =>
             destination.Length < Length && store.Files.TryReadCached(reference.Number, position, destination);
 

@@ -8,13 +8,18 @@ namespace Wetware.Raft.Log.Files;
 /// </summary>
 internal sealed class SegmentUses
 {
-    /// <summary>Looks without a change after which a sparse segment is emptied. Until then, a consumer may be about to finish it.</summary>
+    /// <summary>
+    /// Calls of <see cref="Look"/>, about seconds, for which a sparse segment must lose no part before it is emptied. Until then, consumers
+    /// may finish its parts, which saves the copy.
+    /// </summary>
     private const int QuietLooks = 10;
 
-    /// <summary>Looks before a segment that could not be emptied is tried again, unless the disk is short of room.</summary>
+    /// <summary>
+    /// Calls of <see cref="Look"/> before a failed attempt to empty a segment is repeated, unless the disk is short of space.
+    /// </summary>
     private const int PauseLooks = 60;
 
-    /// <summary>Sparse segments that can wait for that. Further ones are emptied at once.</summary>
+    /// <summary>The number of sparse segments that may wait for their consumers. With more, one is emptied at once.</summary>
     private const int SparseMax = 4;
 
     private readonly Lock _gate = new();
@@ -139,7 +144,9 @@ internal sealed class SegmentUses
 
         public long FileBytes { get; set; }
 
-        /// <summary>The looks since it became sparse or lost a part; negative during a pause.</summary>
+        /// <summary>
+        /// Calls of <see cref="Look"/> since the segment became sparse or lost a part; negative while a retry is delayed.
+        /// </summary>
         public int Looks { get; set; }
     }
 }

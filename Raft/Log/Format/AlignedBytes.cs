@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>Pinned memory that starts at a multiple of the page size. Writes that bypass the kernel's cache require this.</summary>
 internal readonly struct AlignedBytes
 {
-    /// <summary>The most there can be.</summary>
+    /// <summary>The largest possible length of a buffer.</summary>
     public static readonly int LengthMax = Array.MaxLength - Alignment;
 
     private const int Alignment = 4096;

@@ -15,7 +15,10 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
     /// <summary>The format of a new folder.</summary>
     public const int Version = 3;
 
-    /// <summary>The highest format. It has the same layout, and keeps programs out that do not know the content of its entries.</summary>
+    /// <summary>
+    /// The highest format that this program reads. All formats share this file's layout. A higher number only keeps out older programs,
+    /// which would not understand the entries.
+    /// </summary>
     public const int VersionMax = 10;
 
     private const int CopyStride = LogLimits.SectorBytesMax;
@@ -26,7 +29,9 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
 
     /// <summary>Overwrites one copy after the other, which needs no disk space and leaves one whole at any moment.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="isRepair">Whether to leave a copy alone that is right. It may be the only whole one.</param>
+    /// <param name="isRepair">
+    /// Whether a copy that is already correct is skipped. It may be the only intact one, and a write could tear it.
+    /// </param>
     public void Rewrite(IFile file, bool isRepair)
     {
         var bytes = Encode();

@@ -4,15 +4,15 @@ namespace Wetware.Raft.Log.Format;
 [Flags]
 internal enum RecordFlags : ushort
 {
-    /// <summary>It becomes the last entry. The group's entries from its index on are removed.</summary>
+    /// <summary>The record's entry becomes the last entry. The group's entries from its index on are removed.</summary>
     None = 0,
 
-    /// <summary>It repeats the group's entry at its index. Later entries stay.</summary>
+    /// <summary>The record's entry repeats the group's entry at its index. Later entries stay.</summary>
     Restates = 1,
 
     /// <summary>
-    /// It replaces a lost entry. Later entries still count as acknowledged, but their stored content is invalid, because it may not follow
-    /// this entry.
+    /// The record replaces a lost entry. Later entries still count as acknowledged, but their stored content is invalid, because it may not
+    /// follow this entry.
     /// </summary>
     Refills = 2,
 }

@@ -37,6 +37,12 @@ internal readonly record struct RecordHeader
 
     public ulong Extra { get; init; }
 
+    /// <summary>In a <see cref="RecordType.HardState"/> record: the vote, which is stored in <see cref="Extra"/>.</summary>
+    public NodeId Vote => new(Extra);
+
+    /// <summary>In a <see cref="RecordType.HardState"/> record: the commit index, which is stored in <see cref="Index"/>.</summary>
+    public LogIndex Commit => Index;
+
     /// <summary>The size of a record with a payload of <paramref name="length"/> bytes.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Padded(int length) => Bytes + ((length + 7) & ~7);

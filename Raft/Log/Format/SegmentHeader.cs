@@ -40,8 +40,8 @@ internal static class SegmentHeader
     }
 
     /// <summary>
-    /// Records that the log continues in a later segment. Links only lead backwards, so nothing else shows that the newest one is missing.
-    /// It needs no sync: a log without the seal is still complete.
+    /// Marks a segment as not being the last one. Links only lead backwards, so without this seal, a start could not notice that the newest
+    /// segment is missing. It needs no sync: a log without the seal is still complete.
     /// </summary>
     public static void Seal(IFile file) => file.WriteAt(SealBytes, SizedBytes);
 

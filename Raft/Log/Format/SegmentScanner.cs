@@ -8,6 +8,14 @@ namespace Wetware.Raft.Log.Format;
 /// is no such proof. It counts as torn, and is dropped as never acknowledged, if a sector of each damaged record is still zero as before
 /// the write, or if both the records and the frame are damaged. Time and memory are linear in the size of the segment.
 /// </summary>
+/// <remarks>
+/// Batches 40 and 41 are in the newest segment, and a record of one of them fails its checksum:
+/// - If it is in batch 40, the existence of 41 proves that 40 was synced and acknowledged. The record is reported as damaged, and peers
+///   repair it. Cutting the log there would silently drop acknowledged entries.
+/// - If it is in batch 41 and one of its sectors is all zeros, the power failed during the write. The batch is dropped. Reporting damage
+///   would make the node wait for an entry that perhaps no peer has.
+/// - If it is in batch 41 and no sector is blank, the write was complete and the bytes changed later. It is reported as damaged.
+/// </remarks>
 internal ref struct SegmentScanner
 {
     private readonly ReadOnlySpan<byte> _segment;
@@ -17,6 +25,7 @@ internal ref struct SegmentScanner
     private readonly bool _isLast;
     private readonly IRecordSink _sink;
 
+    // The offset and the expected number of the next batch. The number is zero while it is unknown.
     private int _at;
     private ulong _sequence;
     private long _batches;
@@ -54,15 +63,33 @@ internal ref struct SegmentScanner
         _at = sectorBytes;
     }
 
+    /// <summary>What happened to a batch that is not intact.</summary>
+    private enum Damage
+    {
+        /// <summary>No frame follows, so the segment's batches end here.</summary>
+        NoFrame,
+
+        /// <summary>The batch's own frame is gone too. The frame of a later batch proves that this one was acknowledged.</summary>
+        Lost,
+
+        /// <summary>The batch is the log's last batch, and its write did not finish. It was never acknowledged.</summary>
+        Torn,
+
+        /// <summary>
+        /// The batch may have been acknowledged. The header copies in its frame tell which records the peers must repair.
+        /// </summary>
+        Repairable,
+    }
+
     /// <summary>The number of bytes at the end that are known to be zeros. No search touches them.</summary>
     public int ZeroBytes { get; init; }
 
     private readonly int SearchEnd => _segment.Length - ZeroBytes;
 
     /// <summary>Reads the next batch if it is undamaged. <see cref="Run"/> can continue from there.</summary>
-    public bool TryReadBatch() => Whole();
+    public bool TryReadBatch() => TryReadIntactBatch();
 
-    /// <summary>Scans.</summary>
+    /// <summary>Passes all remaining batches to the sink, and reports how the segment ends.</summary>
     /// <param name="nextSequence">
     /// The number of the next segment's first batch; zero if it is unknown or <c>isLast</c> is true. Missing batches before it are reported
     /// as lost.
@@ -71,7 +98,7 @@ internal ref struct SegmentScanner
     {
         while (_at < _segment.Length)
         {
-            if (!Whole() && !Damaged())
+            if (!TryReadIntactBatch() && !TryPassDamage())
             {
                 break;
             }
@@ -79,14 +106,14 @@ internal ref struct SegmentScanner
 
         if (!_isLast && nextSequence > _sequence && _sequence > 0)
         {
-            Hole(nextSequence);
+            ReportLostBatches(nextSequence);
         }
 
         return new(_batches, _sequence, _at, _lastStart, _lastRecordBytes, _tornBytes, _damagedRecords, _lostBatches);
     }
 
     /// <summary>Reads the batch at the current place if all its records are undamaged. Its frame is then not needed.</summary>
-    private bool Whole()
+    private bool TryReadIntactBatch()
     {
         var batch = _sequence;
         var end = _at;
@@ -165,54 +192,79 @@ internal ref struct SegmentScanner
     private readonly ulong FullNumber(uint low) =>
         FindFrame(_at, out var frame, out _) && frame.Start == _at && (uint)frame.Sequence == low ? frame.Sequence : low;
 
-    /// <summary>Decides what a damaged batch at the current place means.</summary>
+    /// <summary>Handles a batch that is not intact.</summary>
     /// <returns>Whether the scan continues.</returns>
-    private bool Damaged()
+    private bool TryPassDamage()
     {
-        if (!FindFrame(_at, out var frame, out var frameAt))
+        switch (Diagnose(out var frame, out var copies, out var next))
         {
-            if (!_isLast)
-            {
+            case Damage.NoFrame:
+                if (_isLast)
+                {
+                    InspectEndOfLog();
+                }
+
                 return false;
-            }
+            case Damage.Lost:
+                ReportLostBatches(frame.Sequence);
+                _at = frame.Start;
+                _sequence = frame.Sequence;
+                return true;
+            case Damage.Torn:
+                _tornBytes = next - _at;
+                return false;
+            default:
+                if (_sequence != 0 && frame.Sequence > _sequence)
+                {
+                    ReportLostBatches(frame.Sequence);
+                }
 
-            _tornBytes = Evidence(out var stray) ? 0 : Written();
-            if (stray > 0)
-            {
-                // The batch before it was synced, and must not be written again: behind the hole, it would count as newer than the loss.
-                _lastRecordBytes = 0;
-                Hole(stray + 1);
-            }
+                EmitCopies(frame, copies);
+                Accept(frame.Sequence, 0, Math.Min(next, _segment.Length));
+                return true;
+        }
+    }
 
-            return false;
+    /// <summary>Decides what happened to the batch at the current place, which is not intact.</summary>
+    /// <param name="frame">The next valid frame, if there is one.</param>
+    /// <param name="copies">The copies of the record headers in that frame, if it belongs to this batch.</param>
+    /// <param name="next">The offset after that frame, if it belongs to this batch.</param>
+    private readonly Damage Diagnose(out FrameHeader frame, out ReadOnlySpan<byte> copies, out int next)
+    {
+        copies = default;
+        next = 0;
+        if (!FindFrame(_at, out frame, out var frameAt))
+        {
+            return Damage.NoFrame;
         }
 
         if (frame.Start != _at)
         {
-            // A later batch was written, so this one had been acknowledged.
-            Hole(frame.Sequence);
-            _at = frame.Start;
-            _sequence = frame.Sequence;
-            return true;
+            return Damage.Lost;
         }
 
-        var next = frameAt + BatchLayout.Align(frame.Length, _sectorBytes);
+        next = frameAt + BatchLayout.Align(frame.Length, _sectorBytes);
         var isVouchedFor = !_isLast || FindFrame(next, out _, out _);
-        var copies = _segment.Slice(frameAt + FrameHeader.Bytes, frame.Count * RecordHeader.Bytes);
+        copies = _segment.Slice(frameAt + FrameHeader.Bytes, frame.Count * RecordHeader.Bytes);
         if (!isVouchedFor && IsTorn(frame, copies))
         {
-            _tornBytes = next - _at;
-            return false;
+            return Damage.Torn;
         }
 
-        if (_sequence != 0 && frame.Sequence > _sequence)
+        return Damage.Repairable;
+    }
+
+    /// <summary>Checks whether the bytes after the log's last frame are a torn write, or the place of a misdirected write.</summary>
+    private void InspectEndOfLog()
+    {
+        _tornBytes = FindMisplacedFrame(out var stray) ? 0 : CountWrittenBytes();
+        if (stray > 0)
         {
-            Hole(frame.Sequence);
+            // A start normally rewrites the last batch, in case it is not on disk. Here a later write proves that it is. And a copy
+            // behind the lost batches would look newer than them, and hide the loss.
+            _lastRecordBytes = 0;
+            ReportLostBatches(stray + 1);
         }
-
-        EmitCopies(frame, copies);
-        Accept(frame.Sequence, 0, Math.Min(next, _segment.Length));
-        return true;
     }
 
     /// <summary>
@@ -260,8 +312,11 @@ internal ref struct SegmentScanner
         return bytes == frame.RecordBytes;
     }
 
-    /// <summary>Whether there is a frame of an unread batch in a wrong place. A misplaced write was also acknowledged.</summary>
-    private readonly bool Evidence(out ulong sequence)
+    /// <summary>
+    /// Searches the whole segment for the frame of a batch that the scan has not reached. Such a frame means that the disk wrote an
+    /// acknowledged batch to the wrong place.
+    /// </summary>
+    private readonly bool FindMisplacedFrame(out ulong sequence)
     {
         sequence = 0;
         for (var at = _sectorBytes; at < SearchEnd && _sequence > 0; at += _sectorBytes)
@@ -281,8 +336,9 @@ internal ref struct SegmentScanner
     }
 
     /// <summary>The number of bytes from here to the last one that is not zero.</summary>
-    private readonly int Written() => _segment[_at..Math.Max(_at, SearchEnd)].LastIndexOfAnyExcept((byte)0) + 1;
+    private readonly int CountWrittenBytes() => _segment[_at..Math.Max(_at, SearchEnd)].LastIndexOfAnyExcept((byte)0) + 1;
 
+    /// <summary>Whether the batch has damaged records, and each of them touches a sector that was never written.</summary>
     private readonly bool IsTorn(in FrameHeader frame, ReadOnlySpan<byte> copies)
     {
         var at = frame.Start;
@@ -339,7 +395,8 @@ internal ref struct SegmentScanner
         }
     }
 
-    private void Hole(ulong until)
+    /// <summary>Reports the batches from the expected one up to <c>until</c>, exclusive, as lost. It reports at least one.</summary>
+    private void ReportLostBatches(ulong until)
     {
         var first = _sequence == 0 ? 1 : _sequence;
         _lostBatches += until > first ? until - first : 1;

@@ -14,7 +14,7 @@ internal readonly record struct StateSlot
 {
     public const int Bytes = 104;
 
-    // The size without lost entries.
+    // The bytes that the checksum covers in a slot that records no lost entries.
     private const int IntactBytes = 88;
     private const int HasLost = 4;
 

@@ -1,0 +1,46 @@
+using Wetware.Core;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Format;
+
+namespace Wetware.Fuzz.Log;
+
+/// <summary>The invariants of a log that take a pass over all its entries, and so are too costly for a node.</summary>
+internal static class LogInvariants
+{
+    /// <summary>Recomputes the counters of a log that has nothing to flush, from the positions of its entries.</summary>
+    public static void Check(WriteAheadLog log)
+    {
+        var live = log.Segments.All.ToDictionary(static segment => segment, static _ => (Count: 0L, Bytes: 0L));
+        foreach (var group in log.Groups)
+        {
+            var bytes = 0L;
+            var lastReadable = group.FirstIndex.Previous;
+            for (var index = group.FirstIndex; index <= group.StoredLast; index = index.Next)
+            {
+                var position = group.Table[index];
+                Invariant.Check(position.HasRecord || position.State == EntryState.Lost);
+                if (position.State == EntryState.Known && index == lastReadable.Next)
+                {
+                    lastReadable = index;
+                }
+
+                if (position.HasRecord)
+                {
+                    var segment = log.SegmentOf(position);
+                    var size = RecordHeader.Occupied(position.Length);
+                    live[segment] = (live[segment].Count + 1, live[segment].Bytes + size);
+                    bytes += size;
+                }
+            }
+
+            Invariant.Check(group.Bytes == bytes && group.LastIndex == lastReadable);
+            Invariant.Check(group.DurableIndex <= group.StoredLast && !group.IsTouched);
+        }
+
+        // A count that is too low deletes a segment with needed entries. One that is too high keeps the segment for ever.
+        foreach (var (segment, counted) in live)
+        {
+            Invariant.Check((segment.Live, segment.LiveBytes) == counted);
+        }
+    }
+}
