@@ -1,14 +1,20 @@
 namespace Wetware.Queue;
 
-/// <summary>How the replicated clock relates to the calendar. It is the default below cluster level 5. Times are milliseconds.</summary>
+/// <summary>
+/// The relation between the replicated clock, which never goes back, and the date on the members' system clocks. It also tracks a gap: a
+/// long time without commands, which expires nothing until a grace period has ended. All zeros below cluster level 5. Times are in
+/// milliseconds.
+/// </summary>
 /// <param name="Offset">How far the clock is ahead of the members' clocks. Invariant: at most the clock.</param>
-/// <param name="Gap">The length of a time without commands that does not count for deletion yet; 0 if there is none.</param>
-/// <param name="GapEnd">The time of the first command after it. Older messages have earlier times.</param>
-/// <param name="GapRevision">The last revision of a key before it.</param>
-/// <param name="GraceEnd">When it begins to count.</param>
+/// <param name="Gap">The length of the gap; 0 if there is none, or its grace period is over.</param>
+/// <param name="GapEnd">The time of the first command after the gap. Messages from before the gap have earlier times.</param>
+/// <param name="GapRevision">The last revision of a key before the gap.</param>
+/// <param name="GraceEnd">When the grace period ends, and the gap starts to count towards expiry.</param>
 internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong GapEnd = 0, ulong GapRevision = 0, ulong GraceEnd = 0)
 {
-    /// <summary>The shortest gap. A running group with deadlines has a command much more often.</summary>
+    /// <summary>
+    /// The shortest time without commands that counts as a gap. A running group with deadlines has a command much more often.
+    /// </summary>
     public const ulong GapMin = 6 * 60 * 60 * 1000;
 
     /// <summary>A smaller change of the offset is ignored. Messages take time, and clocks are never quite equal.</summary>
@@ -16,7 +22,7 @@ internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong Ga
 
     public ulong Hash => this == default ? 0 : StateHash.Mix(StateHash.Mix(Offset, Gap) ^ GapRevision, StateHash.Mix(GapEnd, GraceEnd));
 
-    /// <summary>The date of a time of the clock. Zero stands for none in both.</summary>
+    /// <summary>Converts a time of the replicated clock to a date. Zero means "none", and stays zero.</summary>
     public ulong DateOf(ulong time) => time > Offset ? time - Offset : Math.Min(time, 1);
 
     /// <summary>Whether a key with a revision and an expiry would have expired at a time, if the gap counted.</summary>
@@ -26,7 +32,7 @@ internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong Ga
     /// <summary>By how many seconds the gap has postponed the expiry of a key with a revision.</summary>
     public uint PostponedSeconds(ulong revision) => revision <= GapRevision ? (uint)Math.Min((Gap + 999) / 1_000, uint.MaxValue) : 0;
 
-    /// <summary>The offset after the members' clocks have shown a date at a time of the clock.</summary>
+    /// <summary>The new offset, given that the system clocks show <c>date</c> when the replicated clock shows <c>time</c>.</summary>
     public ulong OffsetFor(ulong time, ulong date)
     {
         var ahead = (long)(time - Math.Min(time, date));

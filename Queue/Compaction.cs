@@ -32,7 +32,10 @@ internal static class Compaction
         }
     }
 
-    /// <summary>Reads and verifies all payloads. Each chunk is read once, however many queues share it. Lost ones pass.</summary>
+    /// <summary>
+    /// Reads and verifies all stored payloads. Each chunk is read once, however many queues share it. Payloads that are marked as lost are
+    /// no error.
+    /// </summary>
     /// <param name="state">The state.</param>
     /// <param name="areMoved">Whether they are copied to new chunks, so that their files and snapshot are not needed any more.</param>
     /// <param name="skipsDamagedFiles">Whether a chunk whose file fails its checksum is left to the <see cref="DamageSearch"/>.</param>

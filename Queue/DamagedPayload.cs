@@ -13,6 +13,6 @@ public sealed record DamagedPayload(int Queue, ulong Offset, ReadOnlyMemory<byte
     /// <summary>Whether commands cannot be applied without it. That holds only for blocks.</summary>
     public bool IsNeededByCommands => Queue < 0;
 
-    /// <summary>Whether it keeps a damaged or missing file in use.</summary>
+    /// <summary>Whether the payload keeps a damaged or missing file in use.</summary>
     public bool IsInDamagedFile { get; init; }
 }

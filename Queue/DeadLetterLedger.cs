@@ -3,13 +3,16 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Changes <see cref="LiveQueue.Letters"/> of all queues. Invariant: the sums are those of all records, and each record has a message.
+/// Adds and removes the dead-letter records of all queues, and keeps their totals. Invariant: the totals are those of all records, and each
+/// record belongs to a live message.
 /// </summary>
 internal sealed class DeadLetterLedger
 {
     private readonly Dictionary<(string Source, LiveQueue Holder), long> _moved = [];
 
-    /// <summary>The bytes of the letters that have left their queues, with their records.</summary>
+    /// <summary>
+    /// The bytes of the dead letters that were moved to another queue, with their records, by source queue and current queue.
+    /// </summary>
     public IReadOnlyDictionary<(string Source, LiveQueue Holder), long> Moved => _moved;
 
     /// <summary>About how many bytes of memory the records take. Replicated, because it decides whether there is room.</summary>

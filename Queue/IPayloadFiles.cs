@@ -15,7 +15,10 @@ public interface IPayloadFiles : IDisposable
     /// <param name="bytes">The content. It must not change until the write has ended, and is not used after that.</param>
     void Write(long write, ReadOnlyMemory<byte> bytes);
 
-    /// <summary>The same for a file that can refer to some ranges in the log, instead of writing them again.</summary>
+    /// <summary>
+    /// Starts to write a file, of which some ranges are in the write-ahead log already. The file can refer to those instead of copying
+    /// them.
+    /// </summary>
     /// <param name="write">A new number for this write.</param>
     /// <param name="bytes">The content.</param>
     /// <param name="logged">The ranges in their order. They are borrowed like the content.</param>

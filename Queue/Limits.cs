@@ -18,31 +18,45 @@ internal static class Limits
     /// <summary>Bytes of payloads that are written to a file and read from it together: a few milliseconds of a disk's time.</summary>
     internal const int PayloadChunkBytes = 1 << 20;
 
-    /// <summary>Chunks of payloads, so that the place of a payload needs eight bytes. They hold four times the limit of payloads.</summary>
+    /// <summary>
+    /// The maximum number of payload chunks, so that a payload's location fits in eight bytes. They hold four times the limit on payload
+    /// bytes.
+    /// </summary>
     internal const int PayloadChunksMax = 1 << 22;
 
-    /// <summary>Chunks that can be unused besides a third of the others, because a queue in order leaves parts of a few chunks.</summary>
+    /// <summary>
+    /// Compaction starts when freed records exceed half of the live bytes by so many chunks. A FIFO queue always leaves a few chunks partly
+    /// used.
+    /// </summary>
     internal const int SparseChunks = 16;
 
     /// <summary>
-    /// Payload bytes that a snapshot copies, and that are verified when it is loaded. A growing backlog passes this well before its first
-    /// snapshot, which then finds the payloads in files.
+    /// Up to so many payload bytes, a snapshot copies the payloads and a load verifies them. Above it, a snapshot refers to their files. A
+    /// growing backlog passes this size well before its first snapshot.
     /// </summary>
     internal const long PayloadBytesCopied = 32 << 20;
 
     /// <summary>Bytes of a part of a snapshot's index: nearly twice as much as its messages take if each has all fields.</summary>
     internal const int IndexPartBytesMax = 8 << 20;
 
-    /// <summary>Chunks that are written at once before their memory is needed: few enough that the machine does not wait.</summary>
+    /// <summary>
+    /// The maximum number of chunks that are being written ahead of their eviction: few enough that the machine does not wait.
+    /// </summary>
     internal const int EarlyWritesMax = 8;
 
-    /// <summary>Slots of messages and blocks: more than clients can fill, so that a full machine still leases from packed queues.</summary>
+    /// <summary>
+    /// The maximum number of slots for messages and blocks. It exceeds the clients' limit on messages, so that a full machine can still
+    /// unpack and lease from packed queues.
+    /// </summary>
     internal const int SlotsMax = QueueLimits.MessagesMax + (1 << 20);
 
-    /// <summary>Bytes of pages for a message with all fields. Timer and group take seven more. Gaps beyond are closed.</summary>
+    /// <summary>
+    /// The page memory that a message with all fields needs; its timer and group take seven more bytes. Pages are compacted when the
+    /// average exceeds it.
+    /// </summary>
     internal const int PageBytesPerMessage = 57;
 
-    /// <summary>Bytes of gaps in pages that stay, because a busy queue soon empties these pages.</summary>
+    /// <summary>Bytes of gaps in message pages that are tolerated, because a busy queue soon empties those pages anyway.</summary>
     internal const int LoosePageBytes = 1 << 20;
 
     /// <summary>Pages whose gaps one command closes, so that it copies less than a quarter of a megabyte.</summary>
@@ -66,7 +80,7 @@ internal static class Limits
     /// <summary>Bytes of a cell for deltas: about two short keys, because many leaves have no more.</summary>
     internal const int DeltaCellBytes = 128;
 
-    /// <summary>Leaves that are read from the disk for each changed one, beyond which memory is better spent on leaves than on deltas.</summary>
+    /// <summary>The ratio of leaf reads to leaf changes above which memory is better spent on caching leaves than on deltas.</summary>
     internal const int ReadsPerDeltaMax = 16;
 
     /// <summary>Leaves that a flush looks at to find one with deltas, so that the search takes no longer than the write.</summary>
@@ -78,16 +92,25 @@ internal static class Limits
     /// <summary>Keys that a command expires in the order of their times. That needs no memory, but can read a leaf for each.</summary>
     internal const int OrderedExpiriesMax = 64;
 
-    /// <summary>Items of each kind of due work that a command does, so that it takes a few milliseconds. The others stay overdue.</summary>
+    /// <summary>
+    /// The maximum number of due items of each kind (timers, expiries, removals) that one command processes, which takes a few
+    /// milliseconds. The others stay overdue.
+    /// </summary>
     internal const int StepItemsMax = 1024;
 
-    /// <summary>The same for a command of a client while work is overdue, so that it takes about a tenth of a millisecond.</summary>
+    /// <summary>
+    /// The maximum number of due items of each kind that a client's command processes while work is overdue: about a tenth of a
+    /// millisecond.
+    /// </summary>
     internal const int BacklogStepItemsMax = 64;
 
-    /// <summary>The items that a key, a lane or a dead letter counts as, because it changes a tree or can read from the disk.</summary>
+    /// <summary>
+    /// How many items a key, a lane or a dead letter counts as in a command's budget of due work, because it changes a tree or can read
+    /// from the disk.
+    /// </summary>
     internal const int TreeItemCost = 4;
 
-    /// <summary>Bytes of a dead letter that count as another item, so that a step copies about a megabyte.</summary>
+    /// <summary>A moved dead letter counts as one more item for each so many bytes, so that one command copies about a megabyte.</summary>
     internal const int StepItemBytes = 1024;
 
     /// <summary>Buckets of forgotten dedupe keys that a command frees. They have more keys than a command can add.</summary>
@@ -96,13 +119,19 @@ internal static class Limits
     /// <summary>Bytes of memory that a page of messages takes while it is on disk, with the references to it.</summary>
     internal const int ColdPageBytes = 56;
 
-    /// <summary>Chunks of the cold index that stay in memory. Older ones are left to the system's cache.</summary>
+    /// <summary>
+    /// The number of chunks of evicted pages and keys that stay in memory. Older chunks are left to the operating system's cache.
+    /// </summary>
     internal const int ColdChunksMax = 2;
 
-    /// <summary>Pages that one command moves to the disk, so that it takes about a millisecond. It fills at most 32.</summary>
+    /// <summary>
+    /// The maximum number of message pages that one command evicts to the disk, in about a millisecond. A command fills at most 32.
+    /// </summary>
     internal const int LeavingPagesMax = 128;
 
-    /// <summary>The part of the payload cache that pages and leaves can each take beside it, so that its messages have pages.</summary>
+    /// <summary>
+    /// Message pages and key leaves can each take the size of the payload cache divided by this, in addition to that cache.
+    /// </summary>
     internal const int IndexCachePart = 16;
 
     /// <summary>Bytes at which the tail of a short packed list becomes a block. Each lane can have so much in memory.</summary>
@@ -114,13 +143,18 @@ internal static class Limits
     /// <summary>Bytes at which the blocks of a lane stop growing, because each lease reads one.</summary>
     internal const int LaneBlockBytesMax = 8 << 10;
 
-    /// <summary>Bytes at which the blocks of a queue without lanes stop growing. Their slots suffice for the limit of payloads.</summary>
+    /// <summary>
+    /// The size at which the blocks of a packed queue without lanes stop growing. At this size, there are enough slots for the limit on
+    /// payload bytes.
+    /// </summary>
     internal const int ScannedBlockBytesMax = 48 << 10;
 
     /// <summary>Keys of a block: half a page of a disk. A bucket has fewer than this in memory.</summary>
     internal const int BlockKeys = 128;
 
-    /// <summary>Keys of a bucket on average. Then one is split, so that a tag of 16 bits rarely matches by chance.</summary>
+    /// <summary>
+    /// The average number of dedupe keys in a bucket at which one is split, so that a 16-bit tag rarely matches by chance.
+    /// </summary>
     internal const int BucketKeys = 1024;
 
     /// <summary>Bytes of memory that a packed list or a bucket of keys takes beside its cells, with its place in a table.</summary>
@@ -165,7 +199,9 @@ internal static class Limits
     /// <summary>Milliseconds that a lease lasts at least after a split, because its holder could not extend it meanwhile.</summary>
     internal const ulong TransferGraceMilliseconds = 5_000;
 
-    /// <summary>Milliseconds that it lasts longer for each step that is left until its queue opens: the time of a slow step.</summary>
+    /// <summary>
+    /// Milliseconds added to that minimum lease for each step that remains until the moved queue opens: the time of a slow step.
+    /// </summary>
     internal const ulong TransferStepMilliseconds = 50;
 
     /// <summary>Checks the relations between the limits once, when the first machine is made.</summary>

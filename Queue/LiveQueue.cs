@@ -29,13 +29,13 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public MessageGroups Groups = new(messages);
 
-    /// <summary>Its timers. While it is in service, only the <see cref="TimerSchedule"/> changes them.</summary>
+    /// <summary>The queue's timers. While it is in service, only the <see cref="TimerSchedule"/> changes them.</summary>
     public readonly TimerHeap Timers = new(messages);
 
-    /// <summary>Its position in the <see cref="TimerSchedule"/>; negative if it is not there. Not replicated.</summary>
+    /// <summary>The queue's position in the <see cref="TimerSchedule"/>; negative if it is not there. Not replicated.</summary>
     public int TimerPlace = -1;
 
-    /// <summary>What has been built for its service, between the steps that open it after a split; else null.</summary>
+    /// <summary>The partly built ready list, groups and timers, while a split opens the queue in several steps; otherwise null.</summary>
     public QueueIndexBuilder? Opening;
 
     public readonly DedupeWindow? Keys = options is { Dedupe: true, IsPacked: false } ? new(options.DedupeMilliseconds, cold) : null;
@@ -49,22 +49,22 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>The records of its dead letters, by their offsets. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
     public ImmutableSortedDictionary<ulong, DeadLetterRecord> Letters = ImmutableSortedDictionary<ulong, DeadLetterRecord>.Empty;
 
-    /// <summary>Its lanes, which take the place of <see cref="Line"/> and <see cref="Groups"/>; null if it has none.</summary>
+    /// <summary>The queue's lanes, which take the place of <see cref="Line"/> and <see cref="Groups"/>; null if it has none.</summary>
     public LaneSet? Lanes;
 
-    /// <summary>Its keys and the messages without slots; null unless it is packed.</summary>
+    /// <summary>The dedupe keys and the waiting messages of a packed queue; null for other queues.</summary>
     public Backlog? Backlog;
 
     public QueuePhase Phase;
 
-    /// <summary>Whether it was in a transaction with keys of clients, or leases of another queue. Not in the digest.</summary>
+    /// <summary>Whether the queue was in a transaction with keys of clients, or leases of another queue. Not in the digest.</summary>
     public bool IsUsedWithKeys;
 
     public ulong NextOffset;
 
     public QueueRecovery Recovery;
 
-    /// <summary>The place of the next ready message. Places start at 1.</summary>
+    /// <summary>The order number for the next message that becomes ready. The first is 1.</summary>
     public ulong NextOrder = 1;
 
     public ulong Ready;
@@ -82,7 +82,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Bytes of the payloads and headers of all messages.</summary>
     public ulong Bytes;
 
-    /// <summary>The transaction that the counts below belong to. Not replicated.</summary>
+    /// <summary>The number of the transaction whose checks the Pending counts belong to. Not replicated.</summary>
     public ulong PendingStamp;
     public ulong PendingAdded;
     public ulong PendingAccepted;
@@ -90,10 +90,10 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public ulong PendingBytesAdded;
     public ulong PendingBytesRemoved;
 
-    /// <summary>The number of its dedupe keys when it was sealed.</summary>
+    /// <summary>The number of its dedupe keys at the end of the last command that changed it.</summary>
     public int KeysSealed;
 
-    /// <summary><see cref="PackedBytes"/> when it was sealed.</summary>
+    /// <summary><see cref="PackedBytes"/> at the end of the last command that changed it.</summary>
     public long PackedBytesSealed;
 
     public bool Dirty;
@@ -104,10 +104,16 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public bool IsServing => Phase == QueuePhase.Serving;
 
-    /// <summary>Whether it takes every message without a key, and keeps it in a page.</summary>
+    /// <summary>
+    /// Whether it has no deduplication, limit on accepted messages, lanes or packing. Then a run of messages can be added as a whole.
+    /// </summary>
     public bool IsPlain => Options is { Dedupe: false, AcceptedMax: 0 } && Lanes is null && Backlog is null;
 
-    /// <summary>New leases have higher numbers. So the token of a lease that a recovery has lost acks no message with the same offset.</summary>
+    /// <summary>New lease numbers are above this one, which each recovery from a backup raises.</summary>
+    /// <remarks>
+    /// A consumer holds lease 1 of offset 7. The cluster is restored to a time before that message, and a new message gets offset 7. If its
+    /// first lease were number 1 too, the old consumer's ack would remove a message that it has never seen.
+    /// </remarks>
     public uint LeaseFloor => Recovery.Count << 24;
 
     public bool IsOfClients => Lanes is null && !Name.AsSpan().StartsWith(QueueLimits.ReservedNames);
@@ -205,6 +211,8 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Updates the queue's part of the digest and returns the change of the digest.</summary>
     public ulong Seal()
     {
+        // A count that has gone below zero would be huge.
+        Core.Invariant.Check((Ready | Delayed | Leased | Dead | Waiting) <= Limits.SlotsMax && (Live > 0 || Bytes == 0));
         if (Timeline.Spans.Count > 1)
         {
             Timeline.Trim(Index.FindFrom(0) is not 0 and var oldest ? messages.OffsetOf(oldest) : NextOffset);

@@ -15,7 +15,9 @@ internal struct Message
 
     public PayloadLocation Payload;
 
-    /// <summary>Its <see cref="Order"/> while it is ready or waiting. Else when its lease or delay ends.</summary>
+    /// <summary>
+    /// Its <see cref="Order"/> while it is ready or waiting, and its <see cref="Deadline"/> while it is leased or delayed.
+    /// </summary>
     public ulong SortKey;
 
     /// <summary>A part of the hash of payload and headers, which detects damaged files.</summary>
@@ -44,17 +46,27 @@ internal struct Message
 
     public readonly bool HasOrder => State is MessageState.Ready or MessageState.Waiting;
 
-    /// <summary>Its place among the ready and waiting messages of its queue; 0 in other states.</summary>
+    /// <summary>The message's place among the ready and waiting messages of its queue; 0 in other states.</summary>
     public readonly ulong Order => HasOrder ? SortKey : 0;
 
-    /// <summary>Whether the transaction that is being checked uses this leased or dead message. Such a message is in no list.</summary>
+    /// <summary>When the lease or delay of a leased or delayed message ends. It is stored in <see cref="SortKey"/>.</summary>
+    public ulong Deadline
+    {
+        readonly get => SortKey;
+        set => SortKey = value;
+    }
+
+    /// <summary>
+    /// Whether the transaction that is being checked has named this leased or dead message. Such a message is in no list, so the flag is
+    /// stored in <see cref="Next"/>.
+    /// </summary>
     public bool IsClaimed
     {
         readonly get => Next < 0;
         set => Next = value ? -1 : 0;
     }
 
-    /// <summary>Its position in the <see cref="TimerHeap"/> while it is there. Not replicated.</summary>
+    /// <summary>The message's position in the <see cref="TimerHeap"/> while it is there. Not replicated.</summary>
     public int HeapPlace
     {
         readonly get => (int)(_packed & ((1u << PriorityShift) - 1));

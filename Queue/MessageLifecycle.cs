@@ -69,7 +69,9 @@ internal sealed class MessageLifecycle(QueueState owner)
         return first;
     }
 
-    /// <summary>The slot of the message that is leased next, which leaves the backlog for this; 0 if there is none.</summary>
+    /// <summary>
+    /// Returns the slot of the message that is leased next; 0 if there is none. If that message is packed in a block, it is unpacked first.
+    /// </summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
     public int Offer(LiveQueue queue)
     {
@@ -116,7 +118,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         return slot;
     }
 
-    /// <summary>Notes that a shared lease has remained the only one of its consumer.</summary>
+    /// <summary>Marks a lease as its consumer's only one, because the batch that it asked for has just this message.</summary>
     public void MarkOnly(int slot)
     {
         if (_messages.TriesOf(slot) is { Mark: LeaseMark.Shared } tries)
@@ -131,7 +133,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     {
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased);
         _messages.Unseal(slot);
-        _messages[slot].SortKey = owner.Clock + visibility;
+        _messages[slot].Deadline = owner.Clock + visibility;
         _timers.Update(queue, slot);
         _messages.Seal(slot);
         _dirty.Add(queue);
@@ -244,7 +246,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             Group = _messages.GroupOf(slot),
         };
         var health = _payloads.Inspect(message, queue.Number, _messages.OffsetOf(slot), out var stored);
-        // It keeps its hash. A replica with a damaged copy could not compute another one.
+        // The moved message keeps its hash. A replica with a damaged copy would compute another one, and diverge.
         var offset = Enqueue(other, stored, message.Payload.HasHeaders, message.PayloadHash, moved);
         if (health != PayloadHealth.Sound)
         {
@@ -325,7 +327,8 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         queue.Lanes?.EndLease(slot);
 
-        // An update can have lowered the limit below the attempts. Even then, only an attempt kills a message.
+        // From cluster level 2 on, a lease that is given back never kills its message, even if an update has lowered the limit below its
+        // attempts.
         if (!(givesBack && owner.IsBounded) && IsLastAttempt(queue, slot))
         {
             Become(queue, slot, MessageState.Dead, sortKey: 0);
@@ -338,7 +341,10 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
     }
 
-    /// <summary>Makes a message ready, unless another one of its group comes first. It is not in the digest at the moment.</summary>
+    /// <summary>
+    /// Makes a message ready or delayed, or lets it wait if an earlier message of its group is still open. The message must be out of the
+    /// digest, and is added again.
+    /// </summary>
     private void Admit(LiveQueue queue, int slot, ulong delay)
     {
         if (queue.Lanes is null && _messages.GroupOf(slot) is not 0 and var group && !queue.Groups.Enter(group, slot))
@@ -351,7 +357,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
     }
 
-    /// <summary>Lets the next message of a group lead, because the first one leaves.</summary>
+    /// <summary>Makes the next waiting message of a group ready, because the group's current message was removed or has died.</summary>
     private void Pass(LiveQueue queue, int slot)
     {
         var next = queue.Lanes is null && _messages.GroupOf(slot) is not 0 and var group ? queue.Groups.Pass(group, slot) : 0;
@@ -369,7 +375,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         Schedule(queue, next, delay: 0);
     }
 
-    /// <summary>Makes a message ready, at once or after a delay. It is not in the digest at the moment.</summary>
+    /// <summary>Makes a message ready, at once or after a delay. The message must be out of the digest, and is added again.</summary>
     private void Schedule(LiveQueue queue, int slot, ulong delay)
     {
         if (delay > 0)
@@ -384,7 +390,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
     }
 
-    /// <summary>Gives a message a place in the queue, which it keeps until it expires.</summary>
+    /// <summary>Makes a message ready or waiting with the queue's next order number, and starts its expiry timer if it has one.</summary>
     private void Stand(LiveQueue queue, int slot, MessageState state)
     {
         var order = queue.NextOrder;
@@ -402,7 +408,10 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
     }
 
-    /// <summary>Moves a dead message to the queue for dead messages, if this has room. From level 2 on, it records the death.</summary>
+    /// <summary>
+    /// Moves a dead message to its queue's dead-letter queue, if there is one with room. From cluster level 2 on, it also records why the
+    /// message died.
+    /// </summary>
     private void Bury(LiveQueue queue, int slot, ReadOnlySpan<byte> error)
     {
         if (owner.Letters.IsFull)

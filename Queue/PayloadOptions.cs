@@ -39,8 +39,8 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     public long CopiedBytesMax { get; init; } = Limits.PayloadBytesCopied;
 
     /// <summary>
-    /// Whether the fields of a snapshot are read although their part of the file fails its checksum. They have one of their own, so the
-    /// damage can be in a neighbouring payload.
+    /// Whether a snapshot's metadata is read even if its chunk of the file fails the checksum. The metadata has a checksum of its own, and
+    /// the damage may be in a neighbouring payload. Used when no other copy exists.
     /// </summary>
     internal bool IsLastCopy { get; init; }
 
@@ -50,7 +50,9 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     /// <summary>The base 2 logarithm of the offsets that one part of a snapshot's index covers. Such a part takes 0.6 to 4.2 MiB.</summary>
     internal int IndexPartOffsetsLog { get; init; } = 16;
 
-    /// <summary>Each machine sets its own.</summary>
+    /// <summary>
+    /// The machine's state for reads that must not wait for the disk. Each machine sets this in its own copy of the options.
+    /// </summary>
     internal Storage.QueryReads? Queries { get; init; }
 
     /// <inheritdoc cref="Queries"/>

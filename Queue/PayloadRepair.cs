@@ -28,16 +28,19 @@ public sealed class PayloadRepair
     public bool UsesDamagedFile => _state.Payloads.Damaged.Any(static record => record.Health != PayloadHealth.Lost);
 
     /// <summary>Whether a block of a packed queue is damaged. The machine stops at a command that needs it.</summary>
-    public bool LacksBlock => _state.Payloads.Damaged.Any(static record => record.Queue < 0);
+    public bool LacksBlock => _state.Payloads.Damaged.Any(static record => record.IsBlock);
 
-    /// <summary>Some of the payloads that are known to be damaged, in an order that changes only with them.</summary>
+    /// <summary>A page of the list of known damaged payloads. Its order is stable while the list does not change.</summary>
     public IReadOnlyList<DamagedPayload> List(int skipped, int countMax) =>
         [.. _state.Payloads.Damaged.Skip(skipped).Take(countMax).ToArray().Select(Describe)];
 
     /// <summary>The first chunk on a disk with at least this number; null if there is none. Known damage is left out.</summary>
     public StoredChunk? FindStored(int from) => FindStored(from, isUnread: false);
 
-    /// <summary>The same, optionally only among the chunks whose damage from before the last snapshot is not known yet.</summary>
+    /// <summary>
+    /// The first stored chunk with at least this number. With <c>isUnread</c>, only chunks from a snapshot that were not verified since it
+    /// was loaded.
+    /// </summary>
     internal StoredChunk? FindStored(int from, bool isUnread)
     {
         var chunks = _state.Payloads.Chunks.Items;
@@ -99,7 +102,7 @@ public sealed class PayloadRepair
             : null;
 
     /// <summary>Replaces a payload by a copy, if that has the length and the hash that all replicas know.</summary>
-    /// <returns>False if it has not. True also if the payload was removed in the meantime.</returns>
+    /// <returns>False if the copy does not match. True if it was stored, or the payload no longer exists.</returns>
     public bool TryReplace(DamagedPayload damaged, ReadOnlySpan<byte> copy)
     {
         if (Find(damaged) is not { } owner)
@@ -118,7 +121,8 @@ public sealed class PayloadRepair
 
     /// <summary>
     /// Moves the remains of a message or value to a record that is marked as lost, so that snapshots and backups do not need the damaged
-    /// file. It can still be replaced later. A missing file is awaited, and releases of level 1 cannot load such records.
+    /// file. It can still be replaced later. Nothing is moved for a missing file, which may come back, for a block, or at cluster level 1,
+    /// whose releases cannot load such records.
     /// </summary>
     /// <returns>Whether it was moved.</returns>
     public bool TryMarkLost(DamagedPayload damaged)
@@ -137,8 +141,8 @@ public sealed class PayloadRepair
         return true;
     }
 
-    /// <summary>Marks a message whose bytes come from a damaged entry of the log. Only for the last copy of a state.</summary>
-    /// <returns>False if it is in a block, from which it cannot be told apart.</returns>
+    /// <summary>Marks a message as lost because its bytes come from a damaged log entry. Only for the last copy of a state.</summary>
+    /// <returns>False if the queue is packed, where a single message cannot be marked.</returns>
     internal bool TryCondemn(QueueId id, ulong offset)
     {
         if (_state.Queues.Find(id) is not { } queue)
@@ -157,8 +161,10 @@ public sealed class PayloadRepair
         return queue.Backlog is null;
     }
 
-    /// <summary>The same for the value of a key that exists.</summary>
-    /// <returns>False for a key of the cluster itself, which cannot do without it.</returns>
+    /// <summary>
+    /// Marks the value of an existing key as lost because it comes from a damaged log entry. Only for the last copy of a state.
+    /// </summary>
+    /// <returns>False for a reserved key, whose value the cluster needs, and at cluster level 1.</returns>
     internal bool TryCondemn(byte[] key)
     {
         if (_state.Level == ClusterLevel.First || key.AsSpan().StartsWith(QueueLimits.ReservedNames))

@@ -22,6 +22,7 @@ public sealed class QueueCapture
 
     internal QueueCapture(LogIndex applied, ulong digest, QueueState state, SessionTable sessions)
     {
+        state.CheckTotals();
         (_applied, _digest, _state, _sessions) = (applied, digest, state, sessions);
         (_frozen, _frozenSessions) = (FrozenState.Of(state), sessions.Freeze());
         _frozen.Payloads.AllowsLost = state.Level > Protocol.ClusterLevel.First;

@@ -14,10 +14,13 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// The replicated state machine of the queues. Replicas that apply the same commands in the same order return the same replies and have the
-/// same
-/// <see cref="Digest"/>. Every input has a reply, also malformed bytes. The machine's clock is the latest time of any command, which the
-/// leader stamps. Deadlines, delays and sessions depend on this clock. Not safe for concurrent use.
+/// same <see cref="Digest"/>. Every input has a reply, also malformed bytes. The machine's clock is the latest time of any command, which
+/// the leader stamps. Deadlines, delays and sessions depend on this clock. Not safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// Invariants, between commands: each message is in exactly one state, and its queue counts it there. Each timer belongs to a queue in
+/// service. The digest covers the current state, and does not depend on what a replica has in memory or on disk.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QueueMachine : IDisposable
 {
@@ -170,7 +173,8 @@ public sealed class QueueMachine : IDisposable
             _sessions.Expire(_state.Clock);
             Retention.ForgetKeys(_state);
             _commands.Execute(reader, command.IsAwaited);
-            // A transaction makes room for as many messages as it can add.
+            // Each operation of a transaction adds one removal to the step. So a queue that drops its oldest messages keeps up with its
+            // publishers.
             Retention.Run(_state, step + (_state.Queues.Retaining.Count == 0 ? 0 : reader.CountOperations(_state.HasRuns)));
         }
         else
@@ -212,7 +216,7 @@ public sealed class QueueMachine : IDisposable
         }
         catch (Exception failure) when (failure is DecodeException or IOException)
         {
-            // The command reports it, if it gets there.
+            // A prefetch has no result. The command meets the same error when it is applied, if it needs those bytes.
         }
         finally
         {
@@ -248,10 +252,13 @@ public sealed class QueueMachine : IDisposable
         }
     }
 
-    /// <summary>Like <see cref="Query"/>, but instead of waiting for the disk, it writes nothing and returns what it lacks.</summary>
+    /// <summary>
+    /// Like <see cref="Query"/>, but never waits for the disk. If a range is not cached, it writes no answer and returns the read for the
+    /// caller to do.
+    /// </summary>
     /// <param name="query">The encoded query.</param>
     /// <param name="answer">Receives the encoded answer.</param>
-    /// <param name="fetched">What earlier attempts have lacked; null to wait for the disk.</param>
+    /// <param name="fetched">The reads that earlier attempts returned, now completed; null to wait for the disk after all.</param>
     internal ColdRead? TryQuery(ReadOnlySpan<byte> query, IBufferWriter<byte> answer, List<ColdRead>? fetched)
     {
         _reads.Fetched = fetched;
@@ -333,7 +340,7 @@ public sealed class QueueMachine : IDisposable
         ArgumentNullException.ThrowIfNull(replay);
         ArgumentNullException.ThrowIfNull(lostKeys);
 
-        // Damaged messages stay until then, because later commands would have other effects without them.
+        // The log is replayed before anything is removed, because its commands would have other effects without the damaged messages.
         replay();
         return Salvage.Run(_state, Repair, lostKeys);
     }
@@ -375,7 +382,9 @@ public sealed class QueueMachine : IDisposable
     /// <inheritdoc cref="RecoveryMarks.FenceReaders"/>
     internal void FenceReaders() => RecoveryMarks.FenceReaders(_state);
 
-    /// <summary>Frees the memory of the packed queues, which then answer like moving ones. No command may follow.</summary>
+    /// <summary>
+    /// Empties the packed queues to free their memory. Queries then see them as moving to another group. No command may follow.
+    /// </summary>
     internal void ShedPacked()
     {
         foreach (var queue in _state.Queues.All.Where(static queue => queue.Backlog is not null))
@@ -420,6 +429,7 @@ public sealed class QueueMachine : IDisposable
                 throw new QueueSnapshotException("the snapshot's digest does not match its content");
             }
 
+            state.CheckTotals();
             state.Payloads.DetachUnused();
             (replaced, _state, Applied) = (_state, state, applied);
         }

@@ -1,7 +1,8 @@
 namespace Wetware.Queue;
 
 /// <summary>
-/// Whether a queue is in service. Invariant: the messages of another one are in no line and have no timer, so nothing changes them.
+/// Whether a queue is in service, or is being moved by a split. Invariant: a queue that is not in service leases nothing and runs no
+/// timers.
 /// </summary>
 internal enum QueuePhase
 {
@@ -10,6 +11,6 @@ internal enum QueuePhase
     /// <summary>A split is taking it to another group.</summary>
     Leaving,
 
-    /// <summary>A split is bringing it here. Its parts may not fit together yet.</summary>
+    /// <summary>A split is copying it to this group. Its messages and counters may not be consistent yet.</summary>
     Arriving,
 }

@@ -77,7 +77,7 @@ internal sealed class QueueState : IDisposable
     /// <summary>Only <see cref="ClockChanges"/> and a snapshot set it.</summary>
     public ClockState Dates { get; set; }
 
-    /// <summary>What the members' clocks showed at the last command.</summary>
+    /// <summary>The date at the last command, by the members' system clocks, in Unix milliseconds.</summary>
     public ulong Date => Clock - Dates.Offset;
 
     /// <summary>The cluster level, which decides what commands do. Invariant: it never falls.</summary>
@@ -134,7 +134,9 @@ internal sealed class QueueState : IDisposable
         Clock = milliseconds;
     }
 
-    /// <summary>Gives the lanes the clock, and changes about so many of them. Each queue has an equal part.</summary>
+    /// <summary>
+    /// Advances the lanes of all queues to the clock. About <c>most</c> lanes are woken, divided equally among the queues.
+    /// </summary>
     public void AdvanceLanes(int most)
     {
         foreach (var lanes in _lanes)
@@ -175,6 +177,23 @@ internal sealed class QueueState : IDisposable
 
         Dirty.Seal();
         Keys.EndChange();
+    }
+
+    /// <summary>
+    /// Checks that the queues account for all messages and timers. Called before a snapshot is written and after one is read.
+    /// </summary>
+    public void CheckTotals()
+    {
+        var slots = 0L;
+        var timers = 0;
+        for (var i = 0; i < Queues.All.Count; i++)
+        {
+            var queue = Queues.All[i];
+            slots += (long)queue.Live + (queue.Backlog?.Blocks.Count ?? 0);
+            timers += queue.IsServing ? queue.Timers.Count : 0;
+        }
+
+        Invariant.Check(slots == Messages.Count && timers == Timers.Count);
     }
 
     public LiveQueue AddQueue(int number, ReadOnlySpan<byte> name, in QueueOptions options, uint account)
@@ -229,8 +248,13 @@ internal sealed class QueueState : IDisposable
         Payloads.Free(old);
     }
 
-    /// <summary>Whether at least so many tickets of a lock precede a fencing token; null if a watch of that ticket needs all changes.</summary>
-    /// <remarks>Below level 5, the watch could continue at a node that sends changes, and its client would have missed some.</remarks>
+    /// <summary>
+    /// Whether at least <c>ahead</c> tickets of a lock precede a fencing token, so that its holder need not be woken. Null if that cannot
+    /// be answered, and the watch needs all changes.
+    /// </summary>
+    /// <remarks>
+    /// Below cluster level 5, it is always null. The watch could continue on an older node that sends changes, and would have missed some.
+    /// </remarks>
     public bool? IsQueued(ReadOnlySpan<byte> prefix, ulong token, int ahead) =>
         ahead is > 0 and <= QueueLimits.TicketsAheadMax && Level >= Protocol.ClusterLevel.Fifth && prefix.StartsWith("locks/"u8)
             ? Keys.Tickets.TokenAt(prefix, ahead) < token

@@ -14,13 +14,13 @@ namespace Wetware.Queue;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long ReaderLag)
 {
-    /// <summary>Messages whose places are looked up, so that a queue of any size takes microseconds.</summary>
+    /// <summary>The maximum number of sampled messages, so that a queue of any size takes microseconds.</summary>
     private const ulong SamplesMax = 128;
 
-    /// <summary>Groups of readers that are compared, for the same reason. Those with later names are left out.</summary>
+    /// <summary>The maximum number of reader groups whose lag is computed. Those with later names are left out.</summary>
     private const int ReadersMax = 256;
 
-    /// <summary>Whether it has the signs of a stream, whose messages stay: a reader group, or a retention by age or size.</summary>
+    /// <summary>Whether the queue has the signs of a stream, whose messages stay: a reader group, or a retention by age or size.</summary>
     internal bool IsStream { get; init; }
 
     internal static QueueUsage Of(QueueState state, LiveQueue queue)
@@ -53,7 +53,7 @@ public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long 
         return all == 0 ? 1 : cached / all;
     }
 
-    /// <summary>Null without readers.</summary>
+    /// <summary>How many offsets the slowest reader group is behind; null without readers.</summary>
     private static long? LagOf(QueueState state, LiveQueue queue)
     {
         var prefix = Encoding.UTF8.GetBytes(ReaderKeys.Prefix(Encoding.UTF8.GetString(queue.Name)));

@@ -15,10 +15,10 @@ public sealed class StoredChunk
     internal StoredChunk(Chunk chunk, IStoredBytes source, long position) =>
         (_chunk, Number, Bytes, _source, _position) = (chunk, chunk.Number, chunk.Used, source, position);
 
-    /// <summary>Its number in the machine.</summary>
+    /// <summary>The chunk's number in the machine.</summary>
     public int Number { get; }
 
-    /// <summary>Its length.</summary>
+    /// <summary>The chunk's length in bytes.</summary>
     public int Bytes { get; }
 
     /// <summary>Whether <see cref="Verify"/> could not read it.</summary>

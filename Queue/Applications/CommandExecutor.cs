@@ -8,7 +8,10 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
 {
     private ArrayBufferWriter<byte> _result = new();
 
-    /// <summary>Applies a command unless its tag forbids that, and adds its result to a reply. It throws what the machine throws.</summary>
+    /// <summary>
+    /// Applies a command and adds its result to a reply. It skips a command that is unreadable, repeats an idempotency key, needs a newer
+    /// version, or finds the table of keys full. Exceptions of the machine pass through.
+    /// </summary>
     public void Execute(in CommandTag tag, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         if (tag.Needed == CommandTag.Unreadable)
@@ -63,7 +66,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         }
         catch (Exception failure) when ((tag.RejectsBadEffects || effects.HasRefusedOptions) && effects.RuleBehind(failure) is { } rule)
         {
-            // Every replica has got equally far, so what the command has done until then stays.
+            // The command asked for an invalid effect. Every replica throws at the same point, so its earlier effects can stay.
             effects.Reject(rule);
         }
 
@@ -72,7 +75,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
             : _result.WrittenCount > MachineLimits.ReplyBytesMax ? MachineStatus.TooLarge
             : MachineStatus.Ok;
         var result = status == MachineStatus.Ok ? _result.WrittenSpan : default;
-        // The wording of a rejection is left out, so that a build can change it.
+        // The checksum leaves out the text of a rejection, so that another build can word it differently.
         effects.EndCommand(status, result);
         if (effects.Rejection is { } reason)
         {
@@ -88,7 +91,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
 
     private ArrayBufferWriter<byte> NewResult()
     {
-        // One large answer does not keep its memory.
+        // A buffer that has grown for one large answer is dropped.
         _result = _result.Capacity > 2 * MachineLimits.ReplyBytesMax ? new() : _result;
         _result.ResetWrittenCount();
         return _result;

@@ -8,6 +8,10 @@ namespace Wetware.Queue.Applications;
 /// Decides once, before a request is proposed, whether its commands can be read and which version they need. If each replica decided for
 /// itself, a build with a stricter serializer would turn acknowledged commands into rejections. Safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// Node 1 runs a build that reads an unknown field leniently. It applies entry 10 and acknowledges it. Node 2 runs a build that throws on
+/// that field. If node 2 rejected entry 10, the acknowledged command would vanish at the next failover.
+/// </remarks>
 internal static class CommandValidation
 {
     /// <summary>Characters of the reason that replaces an unreadable command, so that a batch of garbage stays a small entry.</summary>
@@ -19,7 +23,7 @@ internal static class CommandValidation
     /// <param name="request">The request of the client.</param>
     /// <param name="entry">Receives the entry.</param>
     /// <param name="older">What the oldest build among the replicas has found; null if none is older than this one.</param>
-    /// <param name="level">A level that the cluster has reached.</param>
+    /// <param name="level">A cluster level that the cluster is known to have reached. The entry uses no feature of a higher one.</param>
     public static void Admit(
         ICommandValidator? validator,
         MachineRegistration build,
@@ -84,7 +88,8 @@ internal static class CommandValidation
         failure = null;
         if (version > build.Version)
         {
-            // Nobody has read it, so it must not pass even if the group switches before its entry.
+            // This build cannot validate the command. It needs the highest version, so that it is refused even if the group switches to its
+            // version before the entry is applied.
             return int.MaxValue;
         }
 
@@ -99,7 +104,7 @@ internal static class CommandValidation
         }
     }
 
-    /// <summary>The result of <see cref="Judge"/> in a build with some version.</summary>
+    /// <summary>Which commands of a request another replica's build can read, and the version of that build.</summary>
     internal sealed record Verdicts(int Version, ReadOnlyMemory<byte> Understood)
     {
         public bool Understands(int command) => command < Understood.Length && Understood.Span[command] != 0;

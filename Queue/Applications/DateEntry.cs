@@ -5,10 +5,12 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>The command that sets the date of a group is an entry of the application's machine too.</summary>
+/// <summary>
+/// Translates the queue machine's command that sets the date into an entry for the application's machine, which needs the date too.
+/// </summary>
 internal static class DateEntry
 {
-    /// <summary>A longer command is another one, and is not copied.</summary>
+    /// <summary>No command that sets the date is longer, so longer commands are not parsed.</summary>
     private const int CommandBytesMax = 256;
 
     /// <summary>The entry for a command of the queue machine; null if that sets no date.</summary>

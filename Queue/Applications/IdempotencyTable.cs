@@ -11,7 +11,7 @@ internal sealed class IdempotencyTable
     /// <summary>Added to a stored status if an alias follows it.</summary>
     private const int AliasMark = 0x80;
 
-    // Invariant: both have the same results. The first also has each under its alias.
+    // Invariant: both collections hold the same results. _byKey also lists a result under its alias, if it has one.
     private readonly Dictionary<UInt128, Result> _byKey = [];
     private readonly PriorityQueue<Result, ulong> _byExpiry = new();
 
@@ -43,7 +43,7 @@ internal sealed class IdempotencyTable
         }
     }
 
-    /// <summary>Returns what writes the current content, on any thread.</summary>
+    /// <summary>Captures the table, and returns an action that writes the capture on any thread.</summary>
     public Action<BinaryWriter> Capture()
     {
         Result[] results = [.. _byExpiry.UnorderedItems.Select(static one => one.Element)];

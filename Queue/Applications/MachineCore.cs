@@ -15,6 +15,11 @@ namespace Wetware.Queue.Applications;
 /// A replica of a state machine of the application, with what is replicated beside it: version, clock, command sessions, idempotency keys,
 /// timers and published messages. It does no I/O, so that nodes and simulators drive the same code. Not safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// Invariants: entries are applied in the order of their indexes. The clock and the version never decrease. A request with a session and a
+/// number is executed at most once. Replies, timers and published messages depend only on the entries, except for the members that are
+/// marked as not replicated.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MachineCore
 {
@@ -24,13 +29,15 @@ public sealed class MachineCore
     /// <summary>The first byte of a snapshot that also has the checksum, the digest and the idempotency keys.</summary>
     private const byte SecondFormat = 2;
 
-    /// <summary>From cluster level 5 on, this byte and the offset of the date precede one of those.</summary>
+    /// <summary>From cluster level 5 on, a snapshot has this byte and the offset of the date before its format byte.</summary>
     private const byte DatePrefix = 3;
 
-    /// <summary>From cluster level 8 on, this byte precedes all those. It stands for <see cref="_skipsRefused"/>.</summary>
+    /// <summary>From cluster level 8 on, a snapshot starts with this byte. It stands for <see cref="RefusalPolicy.EndCall"/>.</summary>
     private const byte SkipPrefix = 4;
 
-    /// <summary>Bytes of results from which on a request applies no further command, so that a session can keep its reply.</summary>
+    /// <summary>
+    /// Once a reply has so many bytes, the remaining commands of its request are not applied. So the reply fits into its session.
+    /// </summary>
     private const int ResultsBytesEnough = QueueLimits.ReplyBytesMax - (2 * MachineLimits.ReplyBytesMax);
 
     private readonly MachineRegistration _registration;
@@ -42,9 +49,8 @@ public sealed class MachineCore
     private readonly ArrayBufferWriter<byte> _reply = new();
     private Divergence? _leaderMismatch;
 
-    // Whether a refused effect ends only its OnTimer or OnVersion. Any entry can fire a timer, so this is replicated state: it holds
-    // from the first entry that shows cluster level 8.
-    private bool _skipsRefused;
+    // Replicated state, because any entry can fire a timer, and all replicas must treat its refused effect alike.
+    private RefusalPolicy _onRefusal;
 
     /// <summary>Makes a replica with the initial state.</summary>
     /// <param name="registration">The machine, as this build has it.</param>
@@ -54,6 +60,16 @@ public sealed class MachineCore
         _registration = registration;
         _machine = registration.Create();
         _executor = new(_machine, _effects, _keys);
+    }
+
+    /// <summary>What happens if OnTimer or OnVersion asks for an invalid effect, such as a timer without a name.</summary>
+    private enum RefusalPolicy : byte
+    {
+        /// <summary>The replica stops, as in earlier releases. This holds until the first entry that shows cluster level 8.</summary>
+        StopMachine,
+
+        /// <summary>Only that call ends, and its earlier effects stay.</summary>
+        EndCall,
     }
 
     /// <summary>The instance of the application's class.</summary>
@@ -136,18 +152,21 @@ public sealed class MachineCore
     {
         Invariant.Check(index > Applied);
         _effects.Begin(index, time);
-        if (MachineRequest.IsIn(entry) && MachineRequest.Read(entry) is { Kind: MachineRequestKind.SetDate, Number: var date })
+        if (MachineRequest.IsIn(entry) && MachineRequest.Read(entry) is { Kind: MachineRequestKind.SetDate } change)
         {
-            // It fires no timer, because each would be judged by the old date.
-            _effects.Offset = new ClockState(_effects.Offset ?? 0).OffsetFor(Clock, date);
+            // This entry fires no timer. Its time may be far ahead, and timers for dates would be compared with the old offset.
+            _effects.SetDate(change.Date());
             Comparison?.Add(index, Checksum);
             return Reply(MachineStatus.Ok);
         }
 
         _sessions.Expire(Clock);
         _keys.Expire(Clock);
-        _skipsRefused = _skipsRefused || ShowsEighthLevel(entry);
-        _effects.TakesOptions = _skipsRefused;
+        if (_onRefusal == RefusalPolicy.StopMachine && ShowsEighthLevel(entry))
+        {
+            EnterEighthLevel();
+        }
+
         try
         {
             for (var left = MachineLimits.TimersPerEntryMax; left > 0 && _effects.TakeDue() is { } timer; left--)
@@ -178,7 +197,10 @@ public sealed class MachineCore
     internal ReadOnlySpan<byte> Answer(ReadOnlySpan<byte> query) => _executor.Query(query);
 
     /// <summary>Captures the state for a snapshot.</summary>
-    /// <param name="isCopy">Whether entries can be applied while it is written. Otherwise, no other member may be used until then.</param>
+    /// <param name="isCopy">
+    /// Whether the capture is a copy, so that entries can be applied while it is written. Otherwise, this object must not be used until the
+    /// snapshot is written.
+    /// </param>
     /// <returns>What writes the snapshot, on any thread. It throws what the machine throws.</returns>
     public Action<Stream> Capture(out bool isCopy)
     {
@@ -199,16 +221,17 @@ public sealed class MachineCore
     /// <summary>Captures the state for a snapshot. It throws what the machine throws.</summary>
     internal MachineSnapshot Capture()
     {
+        _effects.CheckTotals();
         var own = new MemoryStream();
         var digest = _machine.Digest();
         using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
         {
-            if (_skipsRefused)
+            if (_onRefusal == RefusalPolicy.EndCall)
             {
                 output.Write(SkipPrefix);
             }
 
-            if (_effects.Offset is { } offset)
+            if (_effects.DateOffset is { } offset)
             {
                 output.Write(DatePrefix);
                 output.Write(offset);
@@ -284,22 +307,30 @@ public sealed class MachineCore
         var body = entry[MachineRequest.Bytes..];
         return request.Kind switch
         {
-            MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Checkpoint => request.Account >= ClusterLevel.Eighth,
+            MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Checkpoint => request.Level() >= ClusterLevel.Eighth,
             MachineRequestKind.Admitted => CommandTag.TryRead(request.Kind, ref body, out var tag, out _) && tag.RejectsBadEffects,
             _ => false,
         };
     }
 
-    /// <summary>Calls a method of the machine that has no caller.</summary>
+    /// <summary>Turns on the rules of cluster level 8, for good.</summary>
+    private void EnterEighthLevel()
+    {
+        _onRefusal = RefusalPolicy.EndCall;
+        _effects.TakesOptions = true;
+    }
+
+    /// <summary>Calls OnTimer or OnVersion. No client waits for these calls, so a refused effect cannot be reported in a reply.</summary>
     private void Notify<T>(string method, Action<IReplicatedMachine, MachineContext, T> call, T argument)
     {
         try
         {
             call(_machine, _effects, argument);
         }
-        catch (Exception failure) when ((_skipsRefused || _effects.HasRefusedOptions) && _effects.RuleBehind(failure) is { } rule)
+        catch (Exception failure)
+            when ((_onRefusal == RefusalPolicy.EndCall || _effects.HasRefusedOptions) && _effects.RuleBehind(failure) is { } rule)
         {
-            // Every replica has got equally far, so what the method has done until then stays.
+            // Every replica throws at the same point, so the earlier effects of the call can stay.
             Refusal = (Applied, $"{method} has ended early, because {rule}");
         }
     }
@@ -311,13 +342,13 @@ public sealed class MachineCore
         var format = input.ReadByte();
         if (format == SkipPrefix)
         {
-            _skipsRefused = true;
+            EnterEighthLevel();
             format = input.ReadByte();
         }
 
         if (format == DatePrefix)
         {
-            _effects.Offset = input.ReadUInt64();
+            _effects.DateOffset = input.ReadUInt64();
             format = input.ReadByte();
         }
 
@@ -328,6 +359,7 @@ public sealed class MachineCore
 
         _effects.Commands = input.ReadUInt64();
         _effects.Load(input);
+        _effects.CheckTotals();
         RequireVersion((ulong)Version);
         MachineSessions.Load(_sessions, input);
         if (format == FirstFormat)
@@ -344,7 +376,10 @@ public sealed class MachineCore
         return hasDigest ? digest : null;
     }
 
-    /// <summary>Checksums start at the same entry on all replicas: the first that only a cluster at level 4 writes.</summary>
+    /// <summary>
+    /// Starts the checksum at zero, unless it runs already. All replicas do so at the same entry: the first one that only a cluster at
+    /// level 4 or higher writes.
+    /// </summary>
     private ReplicaComparison StartComparison()
     {
         if (Comparison is null)
@@ -358,7 +393,10 @@ public sealed class MachineCore
 
     private ReadOnlySpan<byte> Dispatch(MachineRequest request, ReadOnlySpan<byte> body)
     {
-        if (request is { Kind: MachineRequestKind.Admitted } or { Kind: MachineRequestKind.Switch, Account: >= ClusterLevel.Fourth })
+        if (
+            request.Kind == MachineRequestKind.Admitted
+            || (request.Kind == MachineRequestKind.Switch && request.Level() >= ClusterLevel.Fourth)
+        )
         {
             _ = StartComparison();
         }
@@ -369,27 +407,27 @@ public sealed class MachineCore
                 return Execute(request, body);
             case MachineRequestKind.OpenSession:
                 _ = Reply(MachineStatus.Ok);
-                var session = _sessions.Open(Clock, request.Number, request.Account);
+                var session = _sessions.Open(Clock, request.Secret(), request.Account);
                 BinaryPrimitives.WriteUInt64LittleEndian(_reply.GetSpan(sizeof(ulong)), session.Id);
                 _reply.Advance(sizeof(ulong));
                 return _reply.WrittenSpan;
-            case MachineRequestKind.Switch when request.Number > (ulong)Version:
-                RequireVersion(request.Number);
+            case MachineRequestKind.Switch when request.Version() > (ulong)Version:
+                RequireVersion(request.Version());
                 var former = Version;
-                _effects.Switch((int)request.Number);
+                _effects.Switch((int)request.Version());
                 Notify(nameof(_machine.OnVersion), static (machine, context, from) => machine.OnVersion(context, from), former);
                 break;
             case MachineRequestKind.Published:
-                _effects.Trim(request.Number);
+                _effects.Trim(request.FirstUnpublished());
                 break;
             case MachineRequestKind.Compare:
-                Compare(new LogIndex(request.Session), request.Number);
+                Compare(request.ComparedIndex(), request.Digest());
                 break;
             case MachineRequestKind.Checkpoint:
-                StartComparison().Begin(Applied, request.Number, Checksum, _machine.Digest());
+                StartComparison().Begin(Applied, request.VoterCount(), Checksum, _machine.Digest());
                 break;
             case MachineRequestKind.Report:
-                Comparison?.TakeReport(new(request.Session), new(request.Number), body);
+                Comparison?.TakeReport(request.ComparedIndex(), request.Voter(), body);
                 break;
             case MachineRequestKind.Accept:
                 StartComparison().Accept();
@@ -422,7 +460,9 @@ public sealed class MachineCore
             return session.Sequences[place] == request.Number ? _sessions.Reply(session, place) : Reply(MachineStatus.SessionStale);
         }
 
-        // A refusal is kept too. Otherwise, a late copy of the request could take effect after its caller was told that it had none.
+        // The session also stores a refusal. Suppose request 7 is refused at entry 20 because the outbox is full, and the client reports
+        // that it had no effect. A delayed duplicate of request 7 arrives at entry 25, when there is room. Without the stored refusal, it
+        // would be applied.
         var status =
             !CommandTag.IsWellFormed(request.Kind, commands) ? MachineStatus.Malformed
             : Version == 0 ? MachineStatus.NotStarted

@@ -23,7 +23,8 @@ internal sealed class MachineEffects : MachineContext
         static (one, other) => one.Due != other.Due ? one.Due.CompareTo(other.Due) : string.CompareOrdinal(one.Name, other.Name)
     );
 
-    // Invariant: each timer is in one of the two schedules.
+    // Invariant: each timer of _timers is in exactly one sorted set: _schedule if it is due at a time of the replicated clock, or _calendar
+    // if it is due at a date.
     private readonly Dictionary<string, ulong> _timers = new(StringComparer.Ordinal);
     private readonly SortedSet<(ulong Due, string Name)> _schedule = new(s_order);
     private readonly SortedSet<(ulong Due, string Name)> _calendar = new(s_order);
@@ -45,10 +46,13 @@ internal sealed class MachineEffects : MachineContext
 
     public override DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds((long)Clock);
 
-    public override DateTimeOffset Date => DateTimeOffset.FromUnixTimeMilliseconds((long)new ClockState(Offset ?? 0).DateOf(Clock));
+    public override DateTimeOffset Date => DateTimeOffset.FromUnixTimeMilliseconds((long)new ClockState(DateOffset ?? 0).DateOf(Clock));
 
     /// <summary>How far the clock is ahead of the date; null until the first date, which only a cluster at level 5 sets.</summary>
-    public ulong? Offset { get; set; }
+    public ulong? DateOffset { get; set; }
+
+    /// <summary>Whether the group has ever been told the date. Until then, a timer for a date is an ordinary timer on the clock.</summary>
+    public bool HasDate => DateOffset is not null;
 
     public override int Version => _version;
 
@@ -59,7 +63,7 @@ internal sealed class MachineEffects : MachineContext
     /// </summary>
     public ulong Checksum { get; set; }
 
-    /// <summary>Null if there are none. Not replicated.</summary>
+    /// <summary>The entries with a command that this build could not read; null if there are none. Not replicated.</summary>
     public UnreadableEntries? Unreadable { get; set; }
 
     /// <summary>The latest time of any entry, in Unix milliseconds.</summary>
@@ -86,17 +90,19 @@ internal sealed class MachineEffects : MachineContext
     /// <summary>Whether the log has shown cluster level 8, from which on a snapshot can have messages with options.</summary>
     public bool TakesOptions { get; set; }
 
-    /// <summary>Whether the last refusal was of such options. At no level does that stop the machine.</summary>
+    /// <summary>Whether the last refused effect was a message with unsupported or invalid options. That never stops the machine.</summary>
     public bool HasRefusedOptions { get; private set; }
 
     internal override bool IsValidated => _isValidated;
 
     internal override bool RejectsBadReplies => _rejectsBadReplies;
 
-    /// <summary>The next timer, with its time on the clock.</summary>
+    /// <summary>
+    /// The timer that is due first, with its due time on the replicated clock. A timer that was set for a date is converted to that clock.
+    /// </summary>
     private (ulong Due, string? Name) First =>
         _calendar.Min is (var date, { } name)
-        && date - DateFlag + (Offset ?? 0) is var due
+        && date - DateFlag + (DateOffset ?? 0) is var due
         && (_schedule.Count == 0 || due < _schedule.Min.Due)
             ? (due, name)
             : _schedule.Min;
@@ -120,17 +126,40 @@ internal sealed class MachineEffects : MachineContext
         _commandVersion = 1;
     }
 
-    /// <summary>The broken rule, if an exception is or wraps the last refusal of an argument; otherwise null.</summary>
+    /// <summary>
+    /// If the exception is, or wraps, the one that this context threw for the last invalid effect: the rule that was broken. Otherwise
+    /// null.
+    /// </summary>
     public string? RuleBehind(Exception? failure) =>
         failure is null || _refusal is not var (thrown, rule) ? null
         : failure == thrown ? rule
         : RuleBehind(failure.InnerException);
 
-    public void Switch(int version) => _version = version;
+    public void Switch(int version)
+    {
+        Invariant.Check(version > _version);
+        _version = version;
+    }
+
+    /// <summary>Records that the members' system clocks show a date at the current entry.</summary>
+    public void SetDate(ulong date) => DateOffset = new ClockState(DateOffset ?? 0).OffsetFor(Clock, date);
+
+    /// <summary>
+    /// Checks that the counters agree with the timers and messages. Called before a snapshot is written and after one is read.
+    /// </summary>
+    public void CheckTotals()
+    {
+        Invariant.Check(_timers.Count == _schedule.Count + _calendar.Count);
+        Invariant.Check(_timers.Count == 0 ? _timerBytes == 0 : _timerBytes > 0);
+        Invariant.Check(_messages.Count == 0 ? BytesWaiting == 0 : BytesWaiting > 0);
+
+        // A snapshot stores only the first number, so the messages must be numbered without gaps.
+        Invariant.Check(!_messages.TryPeek(out var first) || NextMessage - first.Number == (ulong)_messages.Count);
+    }
 
     public override void SetTimer(string name, DateTimeOffset time) => Set(name, time, flag: 0);
 
-    public override void SetDateTimer(string name, DateTimeOffset date) => Set(name, date, Offset is null ? 0 : DateFlag);
+    public override void SetDateTimer(string name, DateTimeOffset date) => Set(name, date, HasDate ? DateFlag : 0);
 
     public override bool CancelTimer(string name)
     {
@@ -181,7 +210,7 @@ internal sealed class MachineEffects : MachineContext
             output.Write(message.Queue);
             if (!message.Options.IsEmpty)
             {
-                // No payload has a negative length.
+                // A negative length announces options before the payload.
                 output.Write(-message.Options.Length);
                 output.Write(message.Options.Span);
             }
@@ -267,7 +296,9 @@ internal sealed class MachineEffects : MachineContext
         Add(queue, payload.ToArray(), options);
     }
 
-    /// <summary>Text that is not valid would be another one after a snapshot.</summary>
+    /// <summary>
+    /// Refuses a name that is empty, too long, or invalid Unicode. UTF-8 would change an invalid name, so it would differ after a snapshot.
+    /// </summary>
     private void RequireName(string name, int bytesMax, string owner)
     {
         try
@@ -282,7 +313,10 @@ internal sealed class MachineEffects : MachineContext
         }
     }
 
-    /// <summary>Notes a refusal. Its rule becomes a reply, which is replicated, so it must not depend on the runtime's wording.</summary>
+    /// <summary>
+    /// Records why an effect is refused, and returns the exception to throw. The rule goes into a replicated reply, so it must be our own
+    /// text and not the message of a .NET exception.
+    /// </summary>
     private ArgumentException Refuse(ArgumentException thrown, string rule)
     {
         _refusal = (thrown, rule);

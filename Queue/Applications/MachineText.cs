@@ -2,13 +2,16 @@ using System.Text;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>The text of what the code of an application throws or rejects.</summary>
+/// <summary>Shortens and encodes the exceptions and rejections of an application's code, for replies and logs.</summary>
 internal static class MachineText
 {
     /// <summary>Characters of a reason that reach the client.</summary>
     private const int CharsMax = 1_024;
 
-    /// <summary>One short line. The message can quote a client's text, and goes to logs and terminals.</summary>
+    /// <summary>
+    /// Describes an exception in one short line without control characters. Its message can quote a client's text, and goes to logs and
+    /// terminals.
+    /// </summary>
     public static string Describe(Exception failure) =>
         string.Concat($"{failure.GetType().Name}: {failure.Message}".Take(CharsMax).Select(static one => char.IsControl(one) ? ' ' : one));
 

@@ -9,6 +9,6 @@ namespace Wetware.Queue.Applications;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PublishedMessage(ulong Number, string Queue, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>Its encoded time of delivery, time to live, group, priority and headers; empty if it has none.</summary>
+    /// <summary>The message's encoded time of delivery, time to live, group, priority and headers; empty if it has none.</summary>
     public ReadOnlyMemory<byte> Options { get; init; }
 }

@@ -41,7 +41,9 @@ internal sealed class ReplicaComparison
     /// <summary>Whether an operator has accepted <see cref="Divergence"/>, and the next decision replaces it.</summary>
     public bool IsAccepted { get; private set; }
 
-    /// <summary>Once a replica is outvoted, its results are no evidence.</summary>
+    /// <summary>
+    /// Whether this replica may report its checksum. One that was outvoted must not, until an operator accepts the difference.
+    /// </summary>
     public bool MayReport => IsAccepted || Divergence is not { IsOutvoted: true };
 
     /// <summary>Called when the checksum starts again. A divergence stays until the next decision, because the digests may still differ.</summary>
@@ -64,7 +66,7 @@ internal sealed class ReplicaComparison
 
     public void Begin(LogIndex checkpoint, ulong voters, ulong checksum, ulong? digest)
     {
-        // The checkpoint may have fired timers.
+        // The checkpoint entry may have fired timers, so the trail includes it.
         Add(checkpoint, checksum);
         if (Decided != Checkpoint)
         {
@@ -80,7 +82,9 @@ internal sealed class ReplicaComparison
         Checkpoint = checkpoint;
     }
 
-    /// <summary>The entry with which a voter reports; null if it has, or must not.</summary>
+    /// <summary>
+    /// The entry that reports this voter's result at the last checkpoint; null if there is no checkpoint, or it has reported or may not.
+    /// </summary>
     public byte[]? NewReport(NodeId self)
     {
         if (Checkpoint == LogIndex.Zero || _reports.ContainsKey(self) || !MayReport)
@@ -119,7 +123,8 @@ internal sealed class ReplicaComparison
         }
 
         _dispute = theirs.Matches(_own) ? _dispute : Locate(voter, theirs, body[HeadBytes..]);
-        // The checksum keeps a difference, so only the first finding has its entry.
+        // Once checksums differ, they differ at every later checkpoint. Only the first finding can name the entry where it began, so it is
+        // kept.
         var finding = IsAccepted ? _dispute : Divergence ?? _dispute;
         if (HasMajority(_own))
         {
@@ -174,7 +179,9 @@ internal sealed class ReplicaComparison
 
     private readonly record struct Result(ulong Checksum, ulong? Digest)
     {
-        /// <summary>A deployment can add or remove the digest.</summary>
+        /// <summary>
+        /// Whether two results agree. Digests are compared only if both have one, because a new build can add or remove the digest.
+        /// </summary>
         public bool Matches(Result other) =>
             Checksum == other.Checksum && (Digest is null || other.Digest is null || Digest == other.Digest);
     }

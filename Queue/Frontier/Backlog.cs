@@ -7,8 +7,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// The keys and the waiting messages of a packed queue, in blocks. With lanes, a message gets its slot and offset when its
-/// turn comes. Without lanes, messages can only be scanned. Invariant: no list is empty, and <see cref="Count"/> is the sum of theirs.
+/// The dedupe keys and the waiting messages of a packed queue: one that stores many small messages together in blocks. With lanes, a
+/// message gets its own slot and offset only when it is about to be leased. Without lanes, messages can only be scanned. Invariant: no list
+/// is empty, and <see cref="Count"/> is the sum of their lengths.
 /// </summary>
 internal sealed class Backlog(ReplicatedBlockStore blocks)
 {
@@ -16,7 +17,7 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
 
     public ReplicatedBlockStore Blocks { get; } = blocks;
 
-    /// <summary>The memory of the lists' tails.</summary>
+    /// <summary>Stores the newest messages of each list, which do not fill a block yet.</summary>
     public SlabAllocator Tails { get; private set; } = new(Limits.TailCellBytes);
 
     public KeySet Keys { get; private set; } = new(blocks, Limits.RecentKeysMax);
@@ -29,7 +30,7 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
     /// <summary>Bytes of the payloads.</summary>
     public ulong Bytes { get; set; }
 
-    /// <summary>Keys that were accepted, also those that a purge has removed.</summary>
+    /// <summary>The number of dedupe keys ever accepted, including those that a purge has removed.</summary>
     public ulong KeysAccepted { get; set; }
 
     /// <summary>A hash of all that was added and taken.</summary>

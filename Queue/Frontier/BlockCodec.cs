@@ -70,7 +70,7 @@ internal sealed class BlockCodec
             block.Slice(1, count).CopyTo(plain[at..]);
             at += count;
 
-            // A repetition can include its own start.
+            // A match can overlap the bytes that it produces, so it is copied in pieces.
             for (var (from, end) = (at - distance, at + length); at < end; at += count)
             {
                 count = Math.Min(at - from, end - at);

@@ -5,8 +5,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// Some keys of <see cref="KeySet"/>. The newest are in memory, and the others in blocks. 16 bits of each stay in memory as its tag. A copy
-/// of this struct is a frozen copy. Invariant: tag i belongs to key i, and the newest keys come last and fill no block.
+/// One hash bucket of a <see cref="KeySet"/>. Its newest keys are in memory, and the others in blocks that can be on disk. A 16-bit tag of
+/// each key stays in memory. A copy of this struct is a frozen copy. Invariant: tag i belongs to key i, and the keys in memory come last
+/// and are too few for a block.
 /// </summary>
 internal struct KeyBucket
 {
@@ -20,7 +21,7 @@ internal struct KeyBucket
 
     public readonly int Count => Tags.Count / sizeof(ushort);
 
-    /// <summary>Reads only the blocks with a matching tag. The whole key decides.</summary>
+    /// <summary>Whether the bucket has a key. It reads only the blocks with a matching tag, and compares the whole key there.</summary>
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
     public readonly bool Contains(UInt128 key, SlabAllocator cells, IBlockStore store)
     {
@@ -45,7 +46,7 @@ internal struct KeyBucket
         return false;
     }
 
-    /// <summary>Requests the blocks with a matching tag.</summary>
+    /// <summary>Prefetches the blocks with a matching tag.</summary>
     public readonly void Prefetch(UInt128 key, SlabAllocator cells, IBlockStore store)
     {
         var first = 0;

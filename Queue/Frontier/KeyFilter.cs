@@ -5,8 +5,8 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// A Bloom filter for each bucket of a <see cref="KeySet"/>, with all bits of a key in one word (Putze, Sanders and Singler, 2007). Most
-/// new keys so need neither the tags nor the disk. It is not replicated. Invariant: it passes each key of a bucket.
+/// A Bloom filter for each bucket of a <see cref="KeySet"/>, with all bits of a key in one word (Putze, Sanders and Singler, 2007). So a
+/// search for a new key rarely reads the tags or the disk. Not replicated. Invariant: it has no false negatives.
 /// </summary>
 internal sealed class KeyFilter
 {
@@ -15,7 +15,7 @@ internal sealed class KeyFilter
     private readonly SlabAllocator _filters = new(Limits.FilterBytes);
     private int _count;
 
-    /// <summary>Begins the filter of a bucket again, or adds that of the next bucket.</summary>
+    /// <summary>Resets the filter of a bucket, or creates it if the bucket is new.</summary>
     /// <param name="bucket">The bucket.</param>
     /// <param name="isEmpty">Whether the bucket has no keys. If it has, they are not known, and the filter passes all.</param>
     public void Reset(int bucket, bool isEmpty)

@@ -11,10 +11,10 @@ namespace Wetware.Queue.Frontier;
 /// its SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each bucket.
 /// </summary>
 /// <param name="store">Stores the keys.</param>
-/// <param name="recentMax">The number of answers that it remembers, a power of two.</param>
+/// <param name="recentMax">The number of recent lookups whose results are cached, a power of two.</param>
 internal sealed class KeySet(IBlockStore store, int recentMax)
 {
-    /// <summary>A new one for each key would take longer than the hash.</summary>
+    /// <summary>One hasher for each thread. Creating one for each key would take longer than the hash itself.</summary>
     [ThreadStatic]
     private static IncrementalHash? t_sha;
 
@@ -62,7 +62,7 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
         return Count > 0 && _answers[PlaceOf(key)];
     }
 
-    /// <summary>Requests what <see cref="Contains"/> will read.</summary>
+    /// <summary>Prefetches what <see cref="Contains"/> will read.</summary>
     public void Prefetch(UInt128 key)
     {
         if (Count > 0 && _recent[PlaceOf(key)] != key && _filter.Passes(BucketOf(key), key))
@@ -111,7 +111,7 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
         (BucketCount, Count) = (number + 1, Count + bucket.Count);
     }
 
-    /// <summary>Frees the blocks of a bucket. The set must have keys, and can only be freed afterwards.</summary>
+    /// <summary>Frees the blocks of a bucket. The set must not be empty, and afterwards it can only be freed further.</summary>
     public void Free(int bucket) => Own(bucket).Clear(Cells, store);
 
     /// <summary>Returns a copy that can be read until <see cref="Release"/>. It can lack empty buckets.</summary>

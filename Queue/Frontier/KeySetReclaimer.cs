@@ -5,7 +5,7 @@ internal sealed class KeySetReclaimer
 {
     private readonly Queue<KeySet> _sets = new();
 
-    /// <summary>The next bucket of the first set.</summary>
+    /// <summary>The index of the next bucket to free, in the set at the head of the queue.</summary>
     private int _bucket;
 
     /// <summary>Takes a set, which must not be used afterwards.</summary>

@@ -10,21 +10,23 @@ internal sealed class Lane(int number, MessageStore messages)
     /// <summary>Counts the lanes of its queue from 1.</summary>
     public readonly int Number = number;
 
-    /// <summary>Its ready messages.</summary>
+    /// <summary>The lane's ready messages.</summary>
     public readonly ReadyList Line = new(messages, prefersReturned: true);
     public LaneRecord Record;
     public uint Open;
     public uint Leased;
 
-    /// <summary>Its messages in the backlog, which come after the ready ones.</summary>
+    /// <summary>The number of its messages that are still packed in blocks. They come after the ready ones.</summary>
     public uint Packed;
 
-    /// <summary>Its part of the digest.</summary>
+    /// <summary>The lane's contribution to the queue's digest.</summary>
     public ulong Hash;
 
-    /// <summary>The set in which it waits for a lease; null if it has no message or no room for a lease.</summary>
+    /// <summary>The sorted set of due or resting lanes that it is in; null if it has no message or may not take another lease.</summary>
     public SortedSet<Lane>? Place;
 
-    /// <summary>Whether it has a message for this round.</summary>
+    /// <summary>
+    /// Whether the lane has a message to lease. Held messages do not count, because they wait for the crawl's next round.
+    /// </summary>
     public bool HasMessage => Packed > Record.Counts[LaneRecord.Held] || Line.First != 0;
 }

@@ -1,7 +1,12 @@
 namespace Wetware.Queue.Frontier;
 
-/// <summary>How far the steps of a <see cref="LaneSet"/> have come. Replicated state, which is all zeros unless work is overdue.</summary>
-/// <param name="WokenAt">The end of the rest of the last lane that was woken, while later ones are overdue.</param>
+/// <summary>
+/// Where a <see cref="LaneSet"/> continues the work that did not fit into one command. Replicated state, which is all zeros unless work is
+/// overdue.
+/// </summary>
+/// <param name="WokenAt">
+/// When the pause of the last woken lane ended, while further lanes are still waiting to be woken; otherwise 0.
+/// </param>
 /// <param name="Woken">The number of that lane.</param>
 /// <param name="Releasing">The number of the next lane whose held messages enter the new round.</param>
 internal readonly record struct LaneProgress(ulong WokenAt, int Woken, int Releasing)

@@ -6,7 +6,9 @@ namespace Wetware.Queue.Frontier;
 /// <summary>The replicated state of a lane. All else follows from its messages.</summary>
 internal struct LaneRecord
 {
-    /// <summary>The counter of the messages at the end of the backlog that wait for the next round.</summary>
+    /// <summary>
+    /// The index in <see cref="Counts"/> of the number of held messages: those at the end of the backlog that wait for the next round.
+    /// </summary>
     public const int Held = QueueLimits.LaneCounters - 1;
 
     /// <summary>The group that names the lane.</summary>
@@ -19,7 +21,7 @@ internal struct LaneRecord
     /// <summary>The earliest time of the next lease.</summary>
     public ulong RestsUntil;
 
-    /// <summary>The number of its last lease among those of the queue; 0 if it had none.</summary>
+    /// <summary>The sequence number of the lane's last lease, counted over the whole queue; 0 if it had none.</summary>
     public ulong LeaseSequence;
     public uint LeasesMax;
     public uint Delay;

@@ -5,10 +5,10 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// The lanes of a queue. The next lease goes to the lane with the fewest leases, and among those to the one whose last
-/// lease is oldest. Lanes of several queues with the same group rest together, and take turns if both have a delay.
-/// Invariant: the place of a lane follows from the records, the messages, the clock and <see cref="Progress"/>, so a restored replica
-/// leases in the same order.
+/// The lanes of a queue: sub-queues with their own limit on leases and their own delay between leases, such as one for each host of a
+/// crawl. The next lease goes to the lane with the fewest leases, and among those to the one whose last lease is oldest. Lanes of several
+/// queues with the same group rest (pause) together, and take turns if both have a delay. Invariant: the place of a lane follows from the
+/// records, the messages, the clock and <see cref="Progress"/>, so a restored replica leases in the same order.
 /// </summary>
 /// <param name="options">The options of the lanes.</param>
 /// <param name="messages">All messages.</param>
@@ -16,12 +16,15 @@ namespace Wetware.Queue.Frontier;
 internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<LaneSet> sets)
 {
     /// <summary>
-    /// The distance between the orders of two ready messages. The remainder is the number of the lane, which so takes no memory. Leased and
-    /// delayed messages have this number as their group.
+    /// The step between the order numbers of ready messages. A ready message stores the number of its lane in the remainder, which takes no
+    /// extra memory. Leased and delayed messages store it as their group.
     /// </summary>
     public const ulong OrderStep = 1 << 20;
 
-    /// <summary>How much longer a lane rests if one of another queue waits for its turn: enough for a consumer to take it.</summary>
+    /// <summary>
+    /// The extra pause of a lane while the same group's lane in another queue waits for its turn. It gives a consumer the time to lease
+    /// from that other lane first.
+    /// </summary>
     private const ulong YieldMilliseconds = 50;
 
     /// <summary>The longest delay for which lanes of other queues wait, so that the owner of one queue cannot stop them.</summary>
@@ -47,16 +50,18 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>The sums of the lanes' counters.</summary>
     public ulong[] Counts { get; } = new ulong[QueueLimits.LaneCounters];
 
-    /// <summary>A part of the digest.</summary>
+    /// <summary>The contribution of these lanes to the queue's digest.</summary>
     public ulong Hash { get; private set; } = StateHash.Mix(options.DelayMilliseconds, options.AcceptedMax);
 
     /// <summary>Whether a lane has changed since the queue was sealed.</summary>
     public bool IsDirty { get; set; }
 
-    /// <summary>Whether its consumers have paused. Then lanes of other queues leave no turns to its lanes.</summary>
+    /// <summary>
+    /// Whether this queue's consumers have paused. Lanes of other queues then do not wait for this queue's lanes to take their turn.
+    /// </summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>Where its overdue work continues. Set it from a snapshot before the lanes get their messages.</summary>
+    /// <summary>Where the overdue work of these lanes continues. Set it from a snapshot before the lanes get their messages.</summary>
     public LaneProgress Progress { get; set; }
 
     /// <summary>The number of lanes from which a message can be leased now.</summary>
@@ -71,12 +76,17 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>When the next lane with a message ends its rest, or enters the new round; 0 if there is none.</summary>
     public ulong NextDue => IsReleasing ? _clock : _resting.Min?.Record.RestsUntil ?? 0;
 
-    /// <summary>Whether a round is beginning. Nothing is leased meanwhile, so that no message of the next round joins it.</summary>
+    /// <summary>
+    /// Whether held messages are being released into a new round. Nothing is leased meanwhile, because a consumer could add a message for
+    /// the round after it, which would be released too.
+    /// </summary>
     private bool IsReleasing => Progress.Releasing > 0;
 
     private Lane? Next => IsReleasing ? null : _due.Min;
 
-    /// <summary>Sets the clock. It wakes at most so many lanes whose rest is over, and lets at most so many enter the new round.</summary>
+    /// <summary>
+    /// Advances the clock. It wakes at most <c>most</c> lanes whose rest is over, and releases the held messages of at most as many.
+    /// </summary>
     public void Advance(ulong clock, int most)
     {
         Invariant.Check(clock >= _clock && most > 0);
@@ -105,7 +115,10 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
             ? options.AcceptedMax == 0 || lane.Record.Accepted < options.AcceptedMax
             : All.Count < QueueLimits.LanesMax;
 
-    /// <summary>Counts a new message. Beyond the limit of lanes, messages without keys share one more lane.</summary>
+    /// <summary>
+    /// Counts a new message in the lane of its group, and creates that lane if necessary. At the limit of lanes, messages without keys
+    /// share one overflow lane.
+    /// </summary>
     /// <returns>The number of its lane.</returns>
     public ulong Enter(ulong group, bool hasKey, ReadOnlySpan<byte> key, bool isHeld)
     {
@@ -299,7 +312,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         return true;
     }
 
-    /// <summary>Takes a lane out of its place, so that it can change.</summary>
+    /// <summary>Removes a lane from its sorted set, so that its sort keys can change. <see cref="Settle"/> puts it back.</summary>
     private static Lane Lift(Lane lane)
     {
         Invariant.Check(lane.Place?.Remove(lane) ?? true);
@@ -340,7 +353,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         {
             if (set._byGroup.TryGetValue(group, out var other))
             {
-                // Until its first pace, a lane keeps to that of the others.
+                // Until it gets its own rate limit, a new lane uses the delay and the rest of its group's lanes in other queues.
                 var isShared = other.Record.Delay <= SharedDelayMillisecondsMax;
                 record.Delay = Math.Max(record.Delay, isShared ? other.Record.Delay : 0);
                 record.RestsUntil = Math.Max(record.RestsUntil, isShared ? other.Record.RestsUntil : 0);
@@ -360,16 +373,18 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     private void Rest(Lane lane, ulong milliseconds) =>
         lane.Record.RestsUntil = Math.Max(lane.Record.RestsUntil, milliseconds == 0 ? 0 : _clock + milliseconds + 1);
 
-    /// <summary>
-    /// Settles a lane, and those of its group in other queues. After a lease, those that wait become due one after another, in the order
-    /// of their queues from this one on. After a rest, this lane is the first.
-    /// </summary>
+    /// <summary>Puts a lane back into its sorted set, and passes its rest on to the lanes of the same group in other queues.</summary>
+    /// <remarks>
+    /// Queues 1 and 2 each have a lane for one host, with a delay of 1,000 ms. A lease of queue 1 ends at time 0. The lane of queue 2 has a
+    /// message, so it becomes due after 1,000 ms, and that of queue 1 only after 1,050. With equal times, the faster consumer could take
+    /// every turn. After an explicit rest, the lane that asked for it is due first.
+    /// </remarks>
     private void Spread(Lane lane, uint rest, bool hasEnded)
     {
         var own = sets.IndexOf(this);
         Invariant.Check(own >= 0);
 
-        // The milliseconds that are left to the lanes so far.
+        // The time until all waiting lanes that were visited so far have had their turn, in milliseconds.
         var left = 0UL;
         for (var i = 1; i < sets.Count; i++)
         {
@@ -382,7 +397,8 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
             Rest(Lift(other), rest + (rest > 0 && other.Record.Delay > 0 ? YieldMilliseconds : 0));
             if (hasEnded && other.Record.Delay > 0)
             {
-                // A lane whose delay is too long to be shared would never be due if each lease of this one began it again.
+                // A lane with a very long delay would starve if each lease of this lane restarted that delay. It rests for the shorter of
+                // the two.
                 var isShared = other.Record.Delay <= SharedDelayMillisecondsMax;
                 var delay = isShared ? other.Record.Delay : Math.Min(other.Record.Delay, lane.Record.Delay);
                 var waits = other.HasMessage && !set.IsPaused && (isShared || other.Record.RestsUntil <= _clock + delay + 1);

@@ -5,8 +5,8 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// Payloads in the order of their arrival, each after its length. The newest are in memory, and the others in blocks. A copy of this struct
-/// is a frozen copy. Invariant: no payload spans two blocks, and the first block has a payload that was not taken.
+/// A FIFO list of length-prefixed payloads. The newest are in memory (the tail), and the others in blocks. A copy of this struct is a
+/// frozen copy. Invariant: no payload spans two blocks, and the first block has a payload that was not taken.
 /// </summary>
 internal struct PackedList
 {
@@ -23,7 +23,7 @@ internal struct PackedList
 
     public readonly uint Count => Added - Taken;
 
-    /// <summary>Returns the first payload of a block, and leaves the others.</summary>
+    /// <summary>Returns the first payload in <c>rest</c>, and advances <c>rest</c> past it.</summary>
     /// <exception cref="IOException">The block is damaged.</exception>
     public static ReadOnlySpan<byte> Next(scoped ref ReadOnlySpan<byte> rest)
     {
@@ -51,7 +51,7 @@ internal struct PackedList
             return;
         }
 
-        // The last payload takes no cells, because it can be much larger than a tail.
+        // The payload that completes a block is copied straight into it, because it can be much larger than a tail.
         var block = ByteArrays.Rent(bytes);
         payload.CopyTo(block.AsSpan(Tail.Count));
         Tail.Take(block.AsSpan(0, Tail.Count), cells);

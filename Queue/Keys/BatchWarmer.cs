@@ -10,13 +10,13 @@ namespace Wetware.Queue.Keys;
 /// </summary>
 internal sealed class BatchWarmer(LeafIndex index, LeafCache leaves)
 {
-    /// <summary>Fewer keys have too little to overlap.</summary>
+    /// <summary>The minimum number of keys for prefetching. With fewer, too few memory reads overlap.</summary>
     private const int KeysMin = 4;
 
-    /// <summary>The keys that take the steps together.</summary>
+    /// <summary>The number of keys whose searches advance together.</summary>
     private const int GroupKeys = 32;
 
-    /// <summary>The memory of further keys would push that of the first ones out of the cache.</summary>
+    /// <summary>The maximum number of prefetched keys. More would evict the first ones from the processor's cache.</summary>
     private const int KeysMax = 512;
 
     private readonly IndexNode[] _nodes = new IndexNode[GroupKeys];
@@ -24,7 +24,9 @@ internal sealed class BatchWarmer(LeafIndex index, LeafCache leaves)
     /// <summary>A sum of what was read, without which the compiler would drop the reads.</summary>
     public long Checksum { get; private set; }
 
-    /// <summary>Takes the operations on keys that a transaction starts with. The caller then resets the read limit of their message.</summary>
+    /// <summary>
+    /// Prefetches for the leading key operations of a transaction. Afterwards, the caller must reset the read limit of their message.
+    /// </summary>
     public void Warm(StructListReader<Wire.Operation.Reader> operations)
     {
         var count = operations.Count >= KeysMin && index.IsLarge ? Math.Min(operations.Count, KeysMax) : 0;
@@ -37,7 +39,8 @@ internal sealed class BatchWarmer(LeafIndex index, LeafCache leaves)
         }
         catch (DecodeException)
         {
-            // The check reports it. Replicas have trees of different sizes, so nothing here may decide a reply.
+            // The transaction's own check reports the malformed operation. Whether this code runs differs between replicas, so it must not
+            // affect the reply.
             return;
         }
     }
@@ -51,7 +54,7 @@ internal sealed class BatchWarmer(LeafIndex index, LeafCache leaves)
             _ => default,
         };
 
-    /// <returns>Whether all had keys.</returns>
+    /// <returns>Whether every operation of the group was one on a key, so that the next group is worth trying.</returns>
     private bool WarmGroup(StructListReader<Wire.Operation.Reader> operations, int start, int most)
     {
         var count = 0;

@@ -31,10 +31,10 @@ internal sealed class ChangeLog(PayloadOptions options)
         Shrink();
     }
 
-    /// <summary>False if the first of so many changes, with so many bytes in all, would be forgotten at once.</summary>
+    /// <summary>Whether <c>count</c> changes with <c>bytes</c> bytes in total fit into the history together.</summary>
     public bool CanHold(int count, long bytes) => bytes + ((long)count * OverheadBytes) <= options.HistoryBytes;
 
-    /// <summary>Releases spare memory, and what exceeds a share that has become smaller.</summary>
+    /// <summary>Releases unused memory, and forgets old changes if this machine's share of the memory has shrunk.</summary>
     public void Trim()
     {
         Shrink();
@@ -77,7 +77,9 @@ internal sealed class ChangeLog(PayloadOptions options)
 
     public ReadOnlySpan<byte> Read(in Block block) => _bytes.Read(block);
 
-    /// <summary>The last revision always stays, for the watchers that wait for it.</summary>
+    /// <summary>
+    /// Forgets the oldest changes until the rest fits. The latest revision always stays, because watchers are waiting for it.
+    /// </summary>
     private void Shrink()
     {
         while (_bytes.BytesUsed + ((long)Count * OverheadBytes) > options.HistoryBytes && _changes[0].Revision < _changes[^1].Revision)

@@ -7,9 +7,10 @@ using Wetware.Core;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// A node of the <see cref="LeafIndex"/>. Each branch is a leaf or a lower node, and starts at the first key of its first leaf. The node
-/// has eight bytes of each of these keys side by side, so a search rarely looks at a leaf. Branch 0 takes all keys before branch 1.
-/// Invariant: the keys of the other branches start with the prefix, and the heads after the last branch are the largest number.
+/// An inner node of the B+ tree over the leaves. Each branch is a leaf or a lower node, and starts at the first key of its first leaf. The
+/// node stores the common prefix of these keys, and the next eight bytes of each (its head), so a search rarely looks at a leaf. Branch 0
+/// takes all keys before branch 1. Invariant: the keys of the other branches start with the prefix, and unused heads are the largest
+/// number.
 /// </summary>
 internal sealed class IndexNode
 {
@@ -41,7 +42,7 @@ internal sealed class IndexNode
 
     public bool IsBottom => _children is null;
 
-    /// <summary>It is in the node, where it costs no further cache miss. Keys that have more in common are compared whole.</summary>
+    /// <summary>The common prefix of the branches' keys. It is stored inline to avoid a cache miss, and so is limited in length.</summary>
     private ReadOnlySpan<byte> Prefix => _prefix[.._prefixLength];
 
     /// <summary>The first leaf of a branch.</summary>
@@ -88,7 +89,7 @@ internal sealed class IndexNode
         return sum;
     }
 
-    /// <summary>Adds a branch after another one, or the first one. The sum stays.</summary>
+    /// <summary>Inserts a branch, at position 0 only if the node is empty. It does not update <see cref="Sum"/>.</summary>
     public void Insert(int branch, int firstLeaf, IndexNode? child)
     {
         Invariant.Check(Count < BranchesMax && (branch > 0 || Count == 0));
@@ -97,7 +98,7 @@ internal sealed class IndexNode
         SetFirstLeaf(branch, firstLeaf);
     }
 
-    /// <summary>Removes a branch. The sum stays.</summary>
+    /// <summary>Removes a branch. It does not update <see cref="Sum"/>.</summary>
     public void Remove(int branch)
     {
         Shift(branch + 1, branch);
@@ -136,7 +137,9 @@ internal sealed class IndexNode
         other.Reindex();
     }
 
-    /// <summary>The first bytes, padded with zeros, as a signed number. Different ones have the order of their keys.</summary>
+    /// <summary>
+    /// The first eight bytes, padded with zeros, as a signed number. If two such heads differ, they sort like their keys.
+    /// </summary>
     private static long HeadOf(ReadOnlySpan<byte> bytes)
     {
         if (!BinaryPrimitives.TryReadInt64BigEndian(bytes, out var head))
@@ -152,7 +155,9 @@ internal sealed class IndexNode
 
     private ReadOnlySpan<byte> KeyAt(int branch) => _leaves[LeafAt(branch)].First;
 
-    /// <summary>Unlike those of a binary search, these reads do not wait for each other if the node is not in the processor's cache.</summary>
+    /// <summary>
+    /// Counts the heads that are less than a given one. It is a linear scan, whose memory reads overlap, unlike those of a binary search.
+    /// </summary>
     private int CountHeadsBelow(long head)
     {
         var limit = Vector128.Create(head);

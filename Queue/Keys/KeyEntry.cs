@@ -26,12 +26,12 @@ internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
     /// <summary>The value, unless it is large.</summary>
     public ReadOnlySpan<byte> Small => _bytes.Slice(RecordBytes + Record.KeyLength, Record.SmallLength);
 
-    /// <summary>Its bytes in the leaf.</summary>
+    /// <summary>The entry's bytes in the leaf.</summary>
     public int Length => RecordBytes + Record.KeyLength + Record.SmallLength;
 
     /// <summary>The bytes that count towards quotas; 0 if there is no key.</summary>
     public int Cost => Exists ? OverheadBytes + Record.KeyLength + Record.ValueLength : 0;
 
-    /// <summary>Its record, key and small value.</summary>
+    /// <summary>The entry's record, key and small value.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes[..Length];
 }

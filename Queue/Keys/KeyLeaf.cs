@@ -14,7 +14,7 @@ internal struct KeyLeaf
     /// <summary>The content, if it is in memory.</summary>
     public byte[]? Bytes;
 
-    /// <summary>When its next key expires; 0 for never.</summary>
+    /// <summary>The earliest expiry of its keys; 0 if none expires.</summary>
     public ulong Due;
 
     /// <summary>The latest <see cref="KeyRecord.End"/> of its keys; 0 without keys.</summary>
@@ -23,10 +23,13 @@ internal struct KeyLeaf
     /// <summary>The content before the deltas, in the <see cref="ColdStore"/>; 0 if it is not there.</summary>
     public uint Block;
 
-    /// <summary>Invariant: a leaf with deltas has a block, and has had keys within its usual room since that was written.</summary>
+    /// <summary>
+    /// The changes since <see cref="Block"/> was written. Invariant: a leaf with deltas has a block, and has been neither empty nor
+    /// oversized since.
+    /// </summary>
     public LeafDeltas Deltas;
 
-    /// <summary>Invariant: it passes each key of a leaf that has a block.</summary>
+    /// <summary>A Bloom filter of the leaf's keys. Invariant: it has no false negatives while the leaf has a block.</summary>
     public LeafFilter Filter;
 
     /// <summary>The sum of <see cref="LeafPage.SizeOf"/> for its entries.</summary>
@@ -35,16 +38,16 @@ internal struct KeyLeaf
     /// <summary>The sum of their <see cref="KeyEntry.Cost"/>.</summary>
     public int Cost;
 
-    /// <summary>Its node in the <see cref="LeafIndex"/>.</summary>
+    /// <summary>The leaf's node in the <see cref="LeafIndex"/>.</summary>
     public IndexNode Parent;
 
     /// <summary>The numbers of its neighbours; 0 at the ends.</summary>
     public int Previous;
     public int Next;
 
-    /// <summary>Tells whether a frozen copy reads <see cref="Bytes"/>.</summary>
+    /// <summary>The epoch in which <see cref="Bytes"/> was allocated. It tells whether a frozen copy shares that array.</summary>
     public int Epoch;
 
-    /// <summary>Its handle in the list of the <see cref="LeafCache"/>; 0 without <see cref="Bytes"/>.</summary>
+    /// <summary>The leaf's handle in the list of the <see cref="LeafCache"/>; 0 without <see cref="Bytes"/>.</summary>
     public int LruHandle;
 }

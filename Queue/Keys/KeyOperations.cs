@@ -8,7 +8,7 @@ namespace Wetware.Queue.Keys;
 /// key if that has expired.
 /// </summary>
 /// <param name="state">The state.</param>
-/// <param name="share">What one account can create.</param>
+/// <param name="share">The limits on the keys of one account.</param>
 internal sealed class KeyOperations(QueueState state, KeyLimits share)
 {
     private int _added;
@@ -41,7 +41,7 @@ internal sealed class KeyOperations(QueueState state, KeyLimits share)
             return QueueStatus.Malformed;
         }
 
-        // Each key that will expire removes one that has, so that no client outruns the steps.
+        // Each put with a time to live first removes one expired key. So clients cannot create such keys faster than they are removed.
         state.Keys.Expire(state.Clock, most: timeToLive > 0 ? 1 : 0);
         state.Keys.Expire(key, state.Clock);
         var old = state.Keys.Find(key);

@@ -9,11 +9,12 @@ namespace Wetware.Queue.Keys;
 internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder answer)
 {
     /// <summary>
-    /// Keys that a query passes, whether it returns them or not, so that it takes little time. Changes of the same revision can follow.
+    /// The maximum number of keys that a query examines, returned or not, which bounds its time. It leaves room in the answer for the
+    /// remaining changes of the last revision.
     /// </summary>
     private const int PassedMax = QueueLimits.KeyAnswerCountMax - QueueLimits.OperationsMax;
 
-    /// <summary>Values that a list reads from the disk, one by one, so that it delays commands only a little.</summary>
+    /// <summary>The maximum number of values that one listing reads from the disk, so that it delays commands only briefly.</summary>
     private const int ReadsMax = 64;
 
     public void Get(ReadOnlySpan<byte> key)
@@ -77,7 +78,8 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
             return;
         }
 
-        // A replica that is behind the list of a waiter may not have its predecessors yet.
+        // A lock waiter whose turn has come is told to list the tickets again. That needs a replica that has reached its revision: one that
+        // is behind may only lack the tickets ahead of it.
         if (from <= log.Forgotten || (isQueued == false && from <= state.Keys.Revision))
         {
             answer.Status = from == 0 ? Wire.Status.Malformed : Wire.Status.Compacted;
@@ -152,7 +154,9 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
         return entry;
     }
 
-    /// <summary>The first key of the list from a key on. A list has either the reserved keys or the others.</summary>
+    /// <summary>
+    /// The first key from <c>entry</c> on that belongs in the listing. A listing has either only reserved keys or only others.
+    /// </summary>
     private KeyEntry Listed(KeyEntry entry, Wire.Query.List.Reader query)
     {
         var reserved = QueueLimits.ReservedNames;
@@ -185,7 +189,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
         wire.IsOverdue = state.Dates.IsOverdue(entry.Revision, entry.Record.Expires, state.Clock);
         wire.PostponedSeconds = state.Dates.PostponedSeconds(entry.Revision);
 
-        // The cluster compares the times of its own keys with the clock of the answer.
+        // Clients get the expiry as a date. Reserved keys keep the replicated time, because nodes compare it with the clock in the answer.
         wire.Expires = entry.Key.StartsWith(QueueLimits.ReservedNames) ? entry.Record.Expires : state.Dates.DateOf(entry.Record.Expires);
     }
 }

@@ -8,7 +8,7 @@ namespace Wetware.Queue.Keys;
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal struct KeyRecord
 {
-    /// <summary>The longest key needs so many bits, and the longest value the others of 32.</summary>
+    /// <summary>The low bits of the packed lengths, which hold the key's length. The other 21 bits hold that of a small value.</summary>
     private const int KeyLengthBits = 11;
 
     /// <summary>Where the value is among the <see cref="LargeValues"/>; empty if it is not there.</summary>

@@ -53,7 +53,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     /// <summary>The number of keys that an account has created.</summary>
     public int CountOf(uint account) => _byAccount.GetValueOrDefault(account).Count;
 
-    /// <summary>The bytes of these keys and their small values.</summary>
+    /// <summary>The bytes of an account's keys and their small values.</summary>
     public long BytesOf(uint account) => _byAccount.GetValueOrDefault(account).Bytes;
 
     /// <summary>
@@ -187,7 +187,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
                 var shifted = record with { Expires = shift(record.Expires) };
                 HashSum += HashOf(key, shifted) - HashOf(key, record);
 
-                // A large value belongs to the key already.
+                // Put returns false for a large value, because the key owns it already. From restores the cursor for the loop.
                 _ = Find(key);
                 _ = _tree.Put(key, shifted, small);
                 _ = From(key);
@@ -229,8 +229,8 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     private bool IsDue(ulong clock) => Times.HasPassed(NextDue, clock);
 
     /// <summary>
-    /// Empties one leaf after another, because the order of times would read and write a cold leaf for each key. Watchers still get the
-    /// keys in that order, unless they are too many to remember.
+    /// Removes all expired keys, leaf by leaf. In the order of their times, each key could cost a read and a write of a leaf on disk.
+    /// Watchers still get the deletions in that order, unless there are too many for the history.
     /// </summary>
     private void ExpireByLeaves(ulong clock)
     {
@@ -284,8 +284,8 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         Invariant.Check(Add(key, record, isLarge ? [] : value));
     }
 
-    /// <summary>Undoes <see cref="Forget"/> for a new value of the key that was searched last.</summary>
-    /// <returns>False if that belongs to another key.</returns>
+    /// <summary>Stores a record under the key that was searched last, and adds it to the digest and the counts.</summary>
+    /// <returns>False if its large value already belongs to another key.</returns>
     private bool Add(ReadOnlySpan<byte> key, in KeyRecord record, ReadOnlySpan<byte> small)
     {
         Invariant.Check(Count < QueueLimits.KeyValuesMax && record.Revision > 0);

@@ -5,9 +5,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The keys in the order of their bytes: a search tree in memory over leaves that can be on disk. The leaves are not
-/// replicated state. Each method can throw an <see cref="IOException"/> if a leaf cannot be read. No argument may lie in a leaf.
-/// Invariant: the ranges of the leaves cover all possible keys, and each large value has the leaf of its key as its owner.
+/// The keys in the order of their bytes: a search tree in memory over leaves that can be on disk. The division into leaves is not
+/// replicated state. Each method can throw an <see cref="IOException"/> if a leaf cannot be read. Spans passed in must not point into a
+/// leaf. Invariant: the ranges of the leaves cover all possible keys, and each large value has the leaf of its key as its owner.
 /// </summary>
 internal sealed class KeyTree
 {
@@ -19,7 +19,9 @@ internal sealed class KeyTree
     /// <summary>The leaf of the last search, and the rank that it found there.</summary>
     private (int Leaf, int At) _cursor;
 
-    /// <summary>What <see cref="Find"/> has learnt, while the cursor stays there.</summary>
+    /// <summary>
+    /// Whether the key of the last <see cref="Find"/> exists. It becomes unknown when the cursor moves or the tree changes.
+    /// </summary>
     private Presence _presence;
 
     public KeyTree(LeafCache leaves, LargeValues large)
@@ -34,7 +36,7 @@ internal sealed class KeyTree
     {
         Unknown,
 
-        /// <summary>The filter says so. The leaf was not read, so the cursor has no rank.</summary>
+        /// <summary>The leaf's Bloom filter excludes the key. The leaf was not read, so the cursor has no position in it.</summary>
         AbsentUnread,
         Absent,
         Present,
@@ -57,7 +59,7 @@ internal sealed class KeyTree
         return SeekInLeaf(key);
     }
 
-    /// <summary>Requests the leaf of a key, unless the key is new and can be added without a read.</summary>
+    /// <summary>Prefetches the leaf of a key, unless the key is new and can be added without a read.</summary>
     public void Prefetch(scoped ReadOnlySpan<byte> key, int valueLength)
     {
         var leaf = _byKey.Find(key);
@@ -68,7 +70,7 @@ internal sealed class KeyTree
         }
     }
 
-    /// <summary>Requests the next leaves with expired keys, at most so many.</summary>
+    /// <summary>Prefetches the next leaves with expired keys, up to the given number.</summary>
     public void PrefetchDue(ulong clock, int left)
     {
         if (!Times.HasPassed(NextDue, clock))
@@ -309,7 +311,10 @@ internal sealed class KeyTree
         return old;
     }
 
-    /// <summary>Divides the leaf of the cursor, to make room for a key. Keys that come in order leave full leaves behind.</summary>
+    /// <summary>
+    /// Splits the leaf of the cursor to make room for a key. A key at the end of the last leaf starts a new one, so ascending keys fill
+    /// their leaves completely.
+    /// </summary>
     private void Split(ReadOnlySpan<byte> key)
     {
         var (left, at) = _cursor;
@@ -368,7 +373,7 @@ internal sealed class KeyTree
             return;
         }
 
-        // If the other leaf cannot be read, nothing has changed yet.
+        // The target is read before any change, so that a failed read leaves the tree intact.
         _ = _leaves.Read(to);
         var cost = 0;
         for (var i = start; i < page.Count; i++)

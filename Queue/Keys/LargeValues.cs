@@ -13,12 +13,17 @@ internal sealed class LargeValues(PayloadStore payloads)
     /// <summary>The queue in their records. No real one has this number.</summary>
     public const int Queue = PayloadRecord.ValuesQueue;
 
-    /// <summary>The leaves of keys by the places of their values. A record cannot name its leaf, because leaves are divided.</summary>
+    /// <summary>
+    /// The leaf that holds each value's key, by the address of the value. The stored record cannot name its leaf, because leaves split.
+    /// </summary>
     private readonly Dictionary<long, int> _owners = [];
 
     public int Count => _owners.Count;
 
-    /// <summary>Whether a value belongs here. Each snapshot has a copy of the cluster's own, so no damaged file can take them.</summary>
+    /// <summary>
+    /// Whether a value is stored here instead of in its leaf. Values of reserved keys never are, so each snapshot has a copy of them, and
+    /// no damaged payload file can lose them.
+    /// </summary>
     public static bool Takes(ReadOnlySpan<byte> key, int length) =>
         length > QueueLimits.SmallValueBytesMax && !key.StartsWith(QueueLimits.ReservedNames);
 

@@ -19,12 +19,15 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     private readonly WriteBuffer _buffer = new(leafBytes, bytesMax);
     private int _last;
 
-    /// <summary>The leaf that a flush has looked at last.</summary>
+    /// <summary>The position of the round-robin search for leaves with deltas.</summary>
     private int _swept;
     private bool _hasNewDelta;
     private bool _hasGrown;
 
-    /// <summary>Whether a flush could not read its block. Then deltas are neither added nor flushed.</summary>
+    /// <summary>
+    /// Whether a leaf's block was unreadable when its deltas were to be merged. From then on, no deltas are added, and the buffer is not
+    /// drained.
+    /// </summary>
     private bool _isDamaged;
 
     /// <summary>The most <see cref="KeyLeaf.Used"/> of a leaf with several keys.</summary>
@@ -76,14 +79,14 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return new(leaf.Bytes);
     }
 
-    /// <summary>Requests a leaf for the next command, or keeps it in memory for that.</summary>
+    /// <summary>Prefetches a leaf for the next command, or protects it from eviction if it is in memory.</summary>
     public void Prefetch(int number)
     {
         _pages.Touch(_leaves[number].LruHandle);
         PrefetchBlock(_leaves[number]);
     }
 
-    /// <summary>Requests the leaves that so many changes are likely to flush.</summary>
+    /// <summary>Prefetches the leaves that the given number of changes are likely to flush.</summary>
     public void PrefetchFlushes(int changes)
     {
         var number = _swept;
@@ -109,7 +112,9 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return leaf.Bytes is null && leaf.Block != 0 && !leaf.Filter.Passes(key);
     }
 
-    /// <summary>Adds an entry to a leaf that <see cref="Lacks"/> its key, without reading it. Returns false if it takes no delta.</summary>
+    /// <summary>
+    /// Adds a new key to a leaf on disk as a delta, without reading the leaf. Returns false if the leaf accepts no further delta.
+    /// </summary>
     public bool TryInsert(int number, ReadOnlySpan<byte> entry)
     {
         ref var leaf = ref Own(number);
@@ -333,7 +338,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     {
         if (leaf.Bytes is not null)
         {
-            // It is written when it is evicted.
+            // The page in memory already has the deltas. It gets a new block when it is evicted.
             FreeBlock(ref leaf);
             return;
         }
@@ -345,7 +350,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
         catch (IOException)
         {
-            // The file reports its damage. The machine can continue until it needs this leaf.
+            // The damage has been reported by the file's store. The machine can continue until a command needs this leaf.
             _isDamaged = true;
             return;
         }
@@ -363,7 +368,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return content;
     }
 
-    /// <summary>Writes the block of a leaf. That uses up its page, so it leaves memory.</summary>
+    /// <summary>Writes a leaf to a new block. Packing destroys its page, so the leaf leaves memory.</summary>
     private void Store(ref KeyLeaf leaf, LeafWriter page)
     {
         Invariant.Check(leaf is { Block: 0, Deltas.Count: 0 });
@@ -377,11 +382,11 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
 
         Drop(ref leaf);
 
-        // At level 1, a command can expire millions of keys. It must not fill the disk with old leaves.
+        // At cluster level 1, one command can expire millions of keys. Compacting here keeps their obsolete blocks from filling the disk.
         cold.Compact();
     }
 
-    /// <summary>Gives a leaf new memory. The old one keeps its content until more is rented.</summary>
+    /// <summary>Gives a leaf a new page. The old page stays readable until the next one is rented.</summary>
     private void Hold(int number, byte[] bytes)
     {
         ref var leaf = ref Own(number);

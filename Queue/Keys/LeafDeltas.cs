@@ -28,7 +28,9 @@ internal struct LeafDeltas
         Count++;
     }
 
-    /// <summary>Writes the page that results from a block. Each earlier version must fit too.</summary>
+    /// <summary>
+    /// Builds the current page of a leaf by applying the deltas to its block. The page must be large enough for each intermediate state.
+    /// </summary>
     [SkipLocalsInit]
     public readonly void Apply(ReadOnlySpan<byte> block, Span<byte> page, SlabAllocator cells)
     {

@@ -15,7 +15,9 @@ internal sealed class LeafIndex
     private IndexNode _root;
     private int _height = 1;
 
-    /// <summary>The result of the last search if the one before had it too, as with keys in order; else 0.</summary>
+    /// <summary>
+    /// The leaf that the last two searches both found, as happens with ascending keys; otherwise 0. The next search tries it first.
+    /// </summary>
     private int _likely;
     private int _last;
 
@@ -31,7 +33,7 @@ internal sealed class LeafIndex
     /// <summary>The cost of all leaves.</summary>
     public long Total => _root.Sum;
 
-    /// <summary>Whether it has more than a thousand leaves or so, which do not stay in the processor's cache.</summary>
+    /// <summary>Whether the index has more than a thousand leaves or so, which do not stay in the processor's cache.</summary>
     public bool IsLarge => _height > 2;
 
     /// <summary>The leaf whose range has a key.</summary>

@@ -32,7 +32,9 @@ internal readonly ref struct LeafPage(ReadOnlySpan<byte> bytes)
     /// <summary>The bytes that an entry of some length takes in a page.</summary>
     public static int SizeOf(int entryLength) => entryLength + SlotBytes;
 
-    /// <summary>The two bytes of a key after a prefix, padded with zeros. Different ones have the order of their keys.</summary>
+    /// <summary>
+    /// The two bytes of a key after the page's prefix, padded with zeros. If two such heads differ, they sort like their keys.
+    /// </summary>
     public static ushort HeadOf(ReadOnlySpan<byte> key, int prefixLength) =>
         (ushort)((prefixLength < key.Length ? key[prefixLength] << 8 : 0) | (prefixLength + 1 < key.Length ? key[prefixLength + 1] : 0));
 

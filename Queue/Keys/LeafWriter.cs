@@ -6,8 +6,8 @@ using static Wetware.Queue.Keys.LeafPage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// Changes a <see cref="LeafPage"/>. The caller makes sure that the result fits without its holes. No argument may lie in the page.
-/// Invariant: a page of more than <see cref="Limits.LeafBytes"/> has one entry, which fills it.
+/// Changes a <see cref="LeafPage"/>. The caller ensures that the result fits once the holes are closed. Spans passed in must not point into
+/// the page. Invariant: a page of more than <see cref="Limits.LeafBytes"/> has one entry, which fills it.
 /// </summary>
 internal readonly ref struct LeafWriter(Span<byte> bytes)
 {
@@ -66,7 +66,7 @@ internal readonly ref struct LeafWriter(Span<byte> bytes)
         }
         else if (index == 0 || index == fields.Count)
         {
-            // A key between two others has what those have in common.
+            // Only a new first or last key can shorten the common prefix. A key between two others shares theirs.
             ShortenPrefix(key.CommonPrefixLength(Page.Prefix));
         }
 
@@ -101,7 +101,7 @@ internal readonly ref struct LeafWriter(Span<byte> bytes)
         }
     }
 
-    /// <summary>Returns the page without its gap and its holes. Its memory is no page afterwards.</summary>
+    /// <summary>Returns the page without its gap and its holes. That overwrites the buffer, which is no valid page afterwards.</summary>
     /// <param name="used">The sum of <see cref="SizeOf"/> for its entries.</param>
     public ReadOnlySpan<byte> Pack(int used)
     {

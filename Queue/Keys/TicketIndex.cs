@@ -7,9 +7,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The tickets of contended locks in the order of their fencing tokens, so that a waiter finds its predecessors without a list of all. It
-/// is a cache of one replica, which queries bring up to date from the change log. The key of a ticket ends with 32 hex digits. Its value
-/// starts with its token, where 0 stands for its revision.
+/// The tickets (waiting places) of contended locks in the order of their fencing tokens, so that a waiter finds its predecessors without
+/// listing all. It is a cache of one replica, which queries update from the change log. The key of a ticket ends with 32 hex digits. Its
+/// value starts with its token, where 0 stands for the key's revision.
 /// </summary>
 internal sealed class TicketIndex(KeyTable keys)
 {
@@ -18,7 +18,7 @@ internal sealed class TicketIndex(KeyTable keys)
     /// <summary>A larger value is no ticket, and many of them would not fit into an answer.</summary>
     private const int ValueBytesMax = 2 << 10;
 
-    /// <summary>Keys of a lock from which its order is kept. Fewer are read again.</summary>
+    /// <summary>The number of tickets at which a lock's order is cached. A lock with fewer is read again for each query.</summary>
     private const int CachedMin = 8;
 
     /// <summary>Tickets of all kept locks, at about 200 bytes each. A lock with more keys gets a plain list.</summary>
@@ -28,10 +28,13 @@ internal sealed class TicketIndex(KeyTable keys)
 
     private readonly LruCache<string, Order> _locks = new(TicketsMax);
 
-    // After a change, all waiters of a semaphore ask the same.
+    // The last question to TokenAt, and its answer. After a change, all waiters of a semaphore ask the same.
     private (byte[]? Prefix, int Place, ulong Revision, ulong? Token) _asked;
 
-    /// <summary>The token at a place from 1 on, or the largest number if there are fewer tickets. Null as for <see cref="Find"/>.</summary>
+    /// <summary>
+    /// The token of the ticket at a position, counted from 1; the largest number if there are fewer tickets. Null if a ticket is malformed,
+    /// or there are too many.
+    /// </summary>
     public ulong? TokenAt(ReadOnlySpan<byte> prefix, int place)
     {
         if (_asked.Revision != keys.Revision || _asked.Place != place || !prefix.SequenceEqual(_asked.Prefix))

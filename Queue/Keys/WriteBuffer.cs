@@ -3,8 +3,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The memory of all <see cref="LeafDeltas"/>, which it takes from the cache of leaves. It decides when deltas are accepted and flushed.
-/// Its memory returns only as a whole, so it is drained when the cache has become smaller than it, or when reads have more use for it.
+/// The memory for the unwritten changes (deltas) of leaves on disk. It comes out of the budget of the leaf cache, and this class decides
+/// when deltas are accepted and flushed. The memory can only be freed as a whole. So the buffer is drained when the budget shrinks below
+/// it, or when the load is mostly reads.
 /// </summary>
 /// <param name="leafBytes">The usual room of a leaf.</param>
 /// <param name="cacheBytes">Returns the memory for leaves and deltas together.</param>
@@ -13,14 +14,17 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
     /// <summary>Eighths of the cache beyond which each new delta flushes a leaf.</summary>
     private const int FlushEighths = 5;
 
-    /// <summary>Eighths beyond which deltas are refused. The difference is for snapshots, during which a flush would free nothing.</summary>
+    /// <summary>
+    /// The eighths of the cache beyond which deltas are refused. The margin above <see cref="FlushEighths"/> is used during snapshots, when
+    /// a flush frees no memory.
+    /// </summary>
     private const int FullEighths = 7;
 
     private long _cacheBytes;
     private bool _isFrozen;
     private bool _isMostlyRead;
 
-    /// <summary>The recent reads from the disk that no changes outweigh.</summary>
+    /// <summary>Counts reads of leaves from the disk. Each change subtracts <see cref="Limits.ReadsPerDeltaMax"/>.</summary>
     private int _reads;
 
     public SlabAllocator Cells { get; private set; } = new(Limits.DeltaCellBytes);
@@ -40,10 +44,13 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
 
     private long Eighth => Math.Max(leafBytes, _cacheBytes / 8);
 
-    /// <summary>Takes the current size of the cache, which costs too much for each key.</summary>
+    /// <summary>Refreshes the cached budget. Asking for it at every key would be too slow.</summary>
     public void Measure() => _cacheBytes = cacheBytes();
 
-    /// <summary>Counts a read from the disk. One list of all keys does not drain the buffer.</summary>
+    /// <summary>
+    /// Counts a read of a leaf from the disk. The load counts as mostly reads only after twice as many as there are leaves, so one scan of
+    /// all keys does not drain the buffer.
+    /// </summary>
     /// <param name="leaves">The number of leaves.</param>
     public void CountRead(int leaves)
     {

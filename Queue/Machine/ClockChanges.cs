@@ -6,16 +6,20 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Changes the <see cref="ClockState"/>, and the deadlines that depend on it. A gap postpones every expiry by its length. If the members'
-/// clocks go back during the grace period, that much time has never passed; the rest is taken back at the end. These events are rare, so
-/// each passes all timers or keys at once.
+/// Handles changes of the date and long gaps between commands, and moves the deadlines that depend on them. These events are rare, so each
+/// passes over all timers or keys at once.
 /// </summary>
+/// <remarks>
+/// A key expires at time 10 h. All nodes stop at 9 h, and their system clocks show 33 h when they start again. Either a day has passed or
+/// the clocks are wrong, and deleting the key cannot be undone. So the gap of 24 h is added to its expiry, which becomes 34 h. If the
+/// clocks are set back during the grace period, the gap shrinks by as much. When that period ends, the remaining gap is subtracted again.
+/// </remarks>
 internal static class ClockChanges
 {
     public static bool IsAllowed(QueueState state, scoped in CommandReader command) =>
         command is { Kind: CommandKind.SetDate, Account: 0 } && state.Level >= ClusterLevel.Fifth;
 
-    /// <summary>Executes the command, before its time has any other effect.</summary>
+    /// <summary>Executes a command that sets the date. It runs before the command's time fires any timer.</summary>
     public static void SetDate(QueueState state, ulong time, scoped in CommandReader command)
     {
         var (date, started, grace) = Read(command);
@@ -29,12 +33,12 @@ internal static class ClockChanges
         if (grace > 0 && before > 0 && Math.Min(started, state.Clock) >= before + ClockState.GapMin)
         {
             EndGrace(state);
-            // One less, so that older messages keep earlier times than new ones.
+            // The gap is one millisecond short, so that postponed messages still have earlier times than new ones.
             BeginGrace(state, state.Clock - before - 1, Math.Min(grace, QueueLimits.TimeToLiveMillisecondsMax));
         }
     }
 
-    /// <summary>Lets the gap count, if there is one.</summary>
+    /// <summary>Ends the grace period: expiries that were postponed by the gap move back by it.</summary>
     public static void EndGrace(QueueState state)
     {
         if (state.Dates.Gap > 0)
@@ -64,7 +68,7 @@ internal static class ClockChanges
         ShiftExpiries(state, (long)gap);
         foreach (var queue in state.Queues.All)
         {
-            // Keys from both sides of the gap share a set, so the gap never counts for them.
+            // Dedupe keys from before and after the gap share one set, so their window is postponed for good.
             if (queue is { IsServing: true, Keys: { Since: > 0 } keys })
             {
                 keys.RestoreSince(keys.Since + gap);
@@ -90,7 +94,7 @@ internal static class ClockChanges
                 if (state.Messages.TriesOf(slot) == DeliveryCount.Dated)
                 {
                     state.Messages.Unseal(slot);
-                    state.Messages[slot].SortKey = Shift(state, state.Messages.DueOf(slot), change);
+                    state.Messages[slot].Deadline = Shift(state, state.Messages.DueOf(slot), change);
                     state.Timers.Update(queue, slot);
                     state.Messages.Seal(slot);
                 }

@@ -8,6 +8,11 @@ namespace Wetware.Queue.Machine;
 /// <summary>
 /// Executes commands and writes their replies. A command that a session repeats is not executed again: it gets its first reply.
 /// </summary>
+/// <remarks>
+/// A session keeps one reply for each of 16 places, and a command's place is its sequence number modulo 16. Command 5 is applied at entry
+/// 100, its reply is lost, and the client sends it again as entry 103. Place 5 has sequence 5, so the stored reply is repeated. If a late
+/// copy arrives after command 21 has taken that place, it is refused as stale: its reply is gone, and executing it would apply it twice.
+/// </remarks>
 /// <param name="state">The queues and messages.</param>
 /// <param name="sessions">The sessions and their replies.</param>
 /// <param name="reply">Receives the reply.</param>
@@ -69,7 +74,10 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     /// <summary>Replies with a status other than Ok: the command changed nothing.</summary>
     public void Refuse(QueueStatus status) => reply.Status(status, 0, state.Clock);
 
-    /// <summary>Nodes limit the leases in progress, because their replies are large. Another command must not fetch such a reply.</summary>
+    /// <summary>
+    /// Repeats a stored reply, unless it is too large for this kind of command. Nodes budget memory by the kind, so a small command that
+    /// reuses a lease's sequence number must not receive the lease's large reply.
+    /// </summary>
     private void Repeat(scoped in CommandReader command, ReadOnlySpan<byte> stored)
     {
         const int SmallBytes = 4096;
@@ -175,7 +183,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
 
     private void OpenSession(ulong within, ulong secret, uint account)
     {
-        // Opening a session can end the one that was idle longest, which could be the session of this command.
+        // This command must not itself belong to a session. Opening one can end the session that was idle longest, which could be its own.
         if (within != 0)
         {
             Refuse(QueueStatus.Malformed);
@@ -220,7 +228,10 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         }
     }
 
-    /// <summary>The queues that control access always have room, so that operators can exclude the clients that took the rest.</summary>
+    /// <summary>
+    /// The number of queue places that stay reserved for the policy and revocation queues. So operators can still lock out a client that
+    /// has taken all other places.
+    /// </summary>
     private int PlacesKeptFrom(ReadOnlySpan<byte> name) => PlaceKept("ww/policy"u8, name) + PlaceKept("ww/revocations"u8, name);
 
     private int PlaceKept(ReadOnlySpan<byte> kept, ReadOnlySpan<byte> name) =>
@@ -269,7 +280,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
 
         if (options.DedupeMilliseconds != expected.DedupeMilliseconds)
         {
-            // The keys that it has are remembered for the new time from now on.
+            // The existing dedupe keys get the new window, counted from now.
             queue.Keys!.RestoreSince(options.DedupeMilliseconds == 0 ? 0 : state.Clock);
         }
 

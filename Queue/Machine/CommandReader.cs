@@ -66,7 +66,7 @@ internal readonly ref struct CommandReader
 
     public int Level => _raw.RaiseLevel;
 
-    /// <summary>For the kinds that are checked when they are read.</summary>
+    /// <summary>The undecoded command, for the kinds whose handlers decode it and catch malformed fields themselves.</summary>
     public Wire.Command.Reader Raw => _raw;
 
     /// <summary>The number of single operations of a transaction, up to their limit; 0 for other commands.</summary>

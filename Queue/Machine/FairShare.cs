@@ -1,6 +1,8 @@
 namespace Wetware.Queue.Machine;
 
-/// <summary>Divides a step among the queues that have work, so that the backlog of one does not delay the others.</summary>
+/// <summary>
+/// Divides one command's budget of due work (a step) among the queues that have some, so that the backlog of one does not delay the others.
+/// </summary>
 internal static class FairShare
 {
     /// <summary>Gives each queue with work an equal part of the rest of the step.</summary>

@@ -14,7 +14,7 @@ internal sealed class IdempotencyRecords(QueueState state)
     /// <summary>Returns Ok if the command is to be executed.</summary>
     public QueueStatus Check(scoped in CommandReader command, Idempotency key)
     {
-        // Only with a session does the reply to a lease leave the payloads out.
+        // A lease needs a session here. Only then does its reply omit the payloads, which must not go into the record.
         var isSupported = Idempotency.Supports(command.Kind, state.Level) && (command.Kind != CommandKind.Lease || command.Session != 0);
         if (!isSupported || !key.Key.Span.StartsWith(QueueLimits.IdempotencyKeys))
         {
@@ -44,7 +44,9 @@ internal sealed class IdempotencyRecords(QueueState state)
         return _keys.CheckPut(key.Key.Span, QueueLimits.SmallValueBytesMax, (ulong)key.Lifetime.TotalMilliseconds);
     }
 
-    /// <summary>Records the reply to the checked command, unless a repeat should be executed.</summary>
+    /// <summary>
+    /// Stores the reply under the command's idempotency key, if the outcome is final. Otherwise, a repetition is executed again.
+    /// </summary>
     public void Keep(CommandKind kind, Idempotency key, ReadOnlySpan<byte> encoded)
     {
         if (key.Lifetime > TimeSpan.Zero && key.IsFinal(kind, QueueCodec.DecodeReply(encoded.ToArray()), state.Level))

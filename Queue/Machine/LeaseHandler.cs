@@ -88,8 +88,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         Write(count, isBare);
     }
 
-    /// <summary>Adds the payloads to the reply of the last command if they were left out for its session, which has kept it.</summary>
-    /// <param name="isAwaited">False on the replicas that have not proposed the command, which so read no payload.</param>
+    /// <summary>Rewrites the reply to the last lease with its payloads, after the session has stored the version without them.</summary>
+    /// <param name="isAwaited">Whether a client waits for the reply on this replica. Otherwise, no payload is read.</param>
     public void AddPayloads(bool isAwaited)
     {
         if (_pending > 0 && isAwaited)
@@ -110,7 +110,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             return;
         }
 
-        // A sender can name another queue than the first time, whose messages are larger.
+        // A repeated command can name another queue than the original, with larger messages. So the size limit is applied again.
         var room = QueueLimits.LeaseBytesMax;
         reply.BeginMessages(first.Messages.Count, first.Clock);
         for (var i = 0; i < first.Messages.Count; i++)

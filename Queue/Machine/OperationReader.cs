@@ -39,7 +39,7 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
     public ulong Milliseconds =>
         raw.Which == Wire.Operation.Which.Nack ? raw.Nack.Delay | ((ulong)raw.Nack.DelayHigh << 32) : raw.Extend.Visibility;
 
-    /// <summary>The message of an enqueue at a date.</summary>
+    /// <summary>The message of an enqueue. <c>date</c> is the current date, which turns a scheduled time into a delay.</summary>
     public NewMessage MessageAt(ulong date)
     {
         var wire = raw.Enqueue;

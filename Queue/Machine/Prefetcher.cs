@@ -6,11 +6,11 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Requests what a command is likely to read from the disk. It changes no replicated state, so a wrong prediction only costs time.
+/// Prefetches what a command is likely to read from the disk. It changes no replicated state, so a wrong prediction only costs time.
 /// </summary>
 internal static class Prefetcher
 {
-    /// <summary>Compacts shortly before a command would, as far as the chunks have been fetched.</summary>
+    /// <summary>Compacts chunks that are nearly due and already fetched, so that no command has to wait for the disk to do it.</summary>
     public static void CompactEarly(QueueState state)
     {
         state.Cold.CompactEarly();
@@ -20,7 +20,7 @@ internal static class Prefetcher
         }
     }
 
-    /// <summary>Requests the pages and the payloads of the messages that a lease takes.</summary>
+    /// <summary>Prefetches the pages and the payloads of the messages that a lease takes.</summary>
     public static void RequestMessages(QueueState state, scoped in CommandReader command, bool needsPayloads)
     {
         if (command.Kind != CommandKind.Lease || state.Queues.Find(command.LeaseQueue) is not { Lanes: null } queue)
@@ -31,7 +31,7 @@ internal static class Prefetcher
         var count = Math.Min(command.LeaseCount, QueueLimits.LeaseCountMax);
         var room = command.LeaseBytesMax;
 
-        // The lease also changes the message after its last one.
+        // The loop also requests the page of the message after the last one, whose link the lease changes.
         for (var slot = queue.First; slot != 0 && state.Messages.Prefetch(slot) && count > 0 && room > 0; count--)
         {
             var message = state.Messages.Read(slot);
@@ -45,7 +45,7 @@ internal static class Prefetcher
         }
     }
 
-    /// <summary>Requests the leaves of the keys that a command names, expires or flushes, and the blocks of its dedupe keys.</summary>
+    /// <summary>Prefetches the leaves of the keys that a command names, expires or flushes, and the blocks of its dedupe keys.</summary>
     /// <exception cref="DecodeException">An operation is malformed.</exception>
     public static void RequestKeys(QueueState state, ulong time, scoped in CommandReader command)
     {

@@ -13,7 +13,7 @@ internal sealed class QueryHandler : IDisposable
 {
     private const int AnswerBytesFirst = 64 << 10;
 
-    /// <summary>Messages that a scan passes, whether it returns them or not, so that a query takes about a millisecond.</summary>
+    /// <summary>The maximum number of messages that a scan examines, returned or not, so that it takes about a millisecond.</summary>
     private const int ScannedMax = 64 << 10;
 
     private readonly MessageOutput _output = new(AnswerBytesFirst);
@@ -110,7 +110,10 @@ internal sealed class QueryHandler : IDisposable
         wire.Waiting = stats.Waiting;
     }
 
-    /// <summary>Deleted queues can have left any number of names, so only the largest sums are listed.</summary>
+    /// <summary>
+    /// Lists the bytes of moved dead letters by source queue. Deleted queues can leave any number of sources, so only the largest are
+    /// listed.
+    /// </summary>
     private static void FillMoved(Wire.Answer.Builder answer, DeadLetterLedger letters)
     {
         if (letters.Moved.Count == 0)
@@ -320,12 +323,12 @@ internal sealed class QueryHandler : IDisposable
 
         if (queue.Index.FindFrom(next) is var following && following == 0)
         {
-            // A reader that waits for the next message must not wait for one that was removed.
+            // No message follows, so the reader continues at the end of the queue. It must not wait for an offset that was removed.
             next = Math.Max(next, queue.NextOffset);
         }
         else if (countMax == 0)
         {
-            // This finds the offset of a message without reading it.
+            // A scan for zero messages returns the offset of the next live message.
             next = state.Messages.OffsetOf(following);
         }
 

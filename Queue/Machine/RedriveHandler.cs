@@ -32,7 +32,7 @@ internal sealed class RedriveHandler(QueueState state, ReplyWriter reply)
             return;
         }
 
-        // A smaller message must not overtake one of its group that had no room.
+        // Once one message does not fit, none after it moves. A smaller one would overtake an earlier message of its group.
         var isFull = false;
         reply.BeginOutcomes(offsets.Length, state.Clock);
         for (var i = 0; i < offsets.Length; i++)

@@ -6,7 +6,9 @@ namespace Wetware.Queue.Machine;
 /// <summary>Removes the messages that the options of their queue do not keep: too old, or beyond its limits.</summary>
 internal static class Retention
 {
-    /// <summary>Removes messages of all queues after a command: a step from level 2 on, and as many as a purge at level 1.</summary>
+    /// <summary>
+    /// Removes excess messages after a command: at most <c>step</c> from cluster level 2 on, and as many as one purge at level 1.
+    /// </summary>
     public static void Run(QueueState state, int step)
     {
         if (state.IsBounded)
@@ -29,7 +31,7 @@ internal static class Retention
         }
     }
 
-    /// <summary>Removes a step of the messages that are too old, before a command.</summary>
+    /// <summary>Removes at most <c>step</c> messages that are too old. Called before a command.</summary>
     public static void RemoveOld(QueueState state, int step) =>
         FairShare.Run(
             state,
@@ -39,7 +41,7 @@ internal static class Retention
             static (state, queue, most) => state.Lifecycle.Purge(queue, FirstKept(state, queue), most)
         );
 
-    /// <summary>Whether a queue has messages that it does not keep.</summary>
+    /// <summary>Whether any queue still has messages that its retention limits say to remove.</summary>
     public static bool HasBacklog(QueueState state)
     {
         var (queues, i) = (state.Queues.Retaining, 0);
@@ -55,7 +57,7 @@ internal static class Retention
     public static ulong FirstVisible(QueueState state, LiveQueue queue) =>
         state.IsBounded && HasOld(state, queue) ? FirstKept(state, queue) : 0;
 
-    /// <summary>Forgets the keys of queues that remember them for a time only. Before a command, so that it finds no older ones.</summary>
+    /// <summary>Forgets the dedupe keys whose window has passed. Called before a command, so that the command does not find them.</summary>
     public static void ForgetKeys(QueueState state)
     {
         foreach (var queue in state.Queues.Retaining)
@@ -75,7 +77,7 @@ internal static class Retention
         {
             if (queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 })
             {
-                // What the last command had no room for is due at once.
+                // Removals that did not fit into the last command are due at once.
                 due = Times.Earliest(due, Math.Max(FirstDue(state, queue), state.Clock));
             }
 
@@ -84,7 +86,7 @@ internal static class Retention
                 due = Times.Earliest(due, state.Clock);
             }
 
-            // During a memory alarm, no command of a publisher would make the queue forget.
+            // Dedupe keys need their own deadline. A memory alarm blocks publishes, so no other command might come to free them.
             if (queue is { IsServing: true, Options.DedupeMilliseconds: > 0, Keys.Count: > 0 })
             {
                 due = Times.Earliest(due, queue.Keys.Since + queue.Options.DedupeMilliseconds);
@@ -111,7 +113,10 @@ internal static class Retention
     private static bool HasOld(QueueState state, LiveQueue queue) =>
         queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 } && FirstDue(state, queue) <= state.Clock;
 
-    /// <summary>During its grace period, a gap does not count towards the age of the messages from before it.</summary>
+    /// <summary>
+    /// When the oldest messages of a queue become too old. During its grace period, a gap between commands does not count towards their
+    /// age.
+    /// </summary>
     private static ulong FirstDue(QueueState state, LiveQueue queue) =>
         queue.Timeline.FirstEnd
         + queue.Options.RetentionMilliseconds

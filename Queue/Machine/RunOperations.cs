@@ -5,15 +5,17 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Checks and performs the runs and the ranges of acks of a transaction. Each has the effect of its single operations. A plain queue takes
-/// a run as a whole, and any other takes one message after another.
+/// Checks and performs the batched operations of a transaction: runs (many enqueues in one operation) and ranges of acks. Each has the same
+/// effect as its single operations. A plain queue takes a run as a whole, and any other takes one message after another.
 /// </summary>
 internal sealed class RunOperations(QueueState state, Transaction transaction)
 {
     /// <param name="id">The queue.</param>
     /// <param name="run">The messages.</param>
     /// <param name="place">Counts the single operations that have passed.</param>
-    /// <param name="beyond">The place of the first message that exceeds what the queue accepts in its life; null for none.</param>
+    /// <param name="beyond">
+    /// The position of the first message beyond the queue's lifetime limit on accepted messages; null for none.
+    /// </param>
     public QueueStatus CheckEnqueue(QueueId id, scoped in RunReader run, ref int place, out int? beyond)
     {
         beyond = null;
@@ -52,7 +54,7 @@ internal sealed class RunOperations(QueueState state, Transaction transaction)
     /// <param name="id">The queue.</param>
     /// <param name="run">The messages.</param>
     /// <param name="first">The offset of the first one; 0 if none is stored.</param>
-    /// <returns>How many are stored. The others follow them, and exceed what the queue accepts in its life.</returns>
+    /// <returns>How many leading messages were stored. The others exceed the queue's lifetime limit on accepted messages.</returns>
     public int Enqueue(QueueId id, scoped in RunReader run, out ulong first)
     {
         if (state.Queues.Find(id) is { IsPlain: true } queue)

@@ -7,6 +7,10 @@ namespace Wetware.Queue.Machine;
 /// command does all of it. From level 2 on, a command does one step, and the rest is overdue until later commands have done it. The leader
 /// sends ticks for that. A step depends only on the replicated state.
 /// </summary>
+/// <remarks>
+/// A million leases expire in the same millisecond. Ending them all would block the Raft loop for so long that the leader could lose its
+/// office. The limit counts items and not time, because every replica must stop at the same item.
+/// </remarks>
 internal static class TimerProcessor
 {
     /// <summary>How many items of overdue work a command does.</summary>
@@ -26,7 +30,7 @@ internal static class TimerProcessor
             return Limits.StepItemsMax;
         }
 
-        // Clients do not wait for a backlog that an earlier command has left.
+        // While older work is overdue, a client's command does only a small step. Ticks do the large ones.
         var step = StepOf(state, isTick);
         state.SetClock(Math.Max(state.Clock, time));
         if (Times.HasPassed(state.Dates.GraceEnd, state.Clock))
@@ -39,13 +43,16 @@ internal static class TimerProcessor
         var keys = state.Keys.Count;
         state.Keys.Expire(state.Clock, step / Limits.TreeItemCost);
 
-        // Keys or lanes that are still overdue have used their whole step.
+        // For the statistics, a step that leaves work overdue counts as fully used.
         state.Work += Times.HasPassed(state.NextDue, state.Clock) ? step : (keys - state.Keys.Count) * Limits.TreeItemCost;
         Retention.RemoveOld(state, step);
         return step;
     }
 
-    /// <summary>Runs overdue timers of a queue that a command uses. So its own clients work a backlog off, and cannot outrun it.</summary>
+    /// <summary>
+    /// Runs some overdue timers of a queue that a command uses. So its own clients pay for its backlog, and cannot add timers faster than
+    /// they run.
+    /// </summary>
     public static void CatchUp(QueueState state, LiveQueue queue, int most)
     {
         if (state.IsBounded)
@@ -54,7 +61,9 @@ internal static class TimerProcessor
         }
     }
 
-    /// <summary>The same as a <see cref="CatchUp"/> of one item for each of some messages.</summary>
+    /// <summary>
+    /// Calls <see cref="CatchUp"/> for one item, once for each message of a run. So a run has the same effect as its single enqueues.
+    /// </summary>
     public static void CatchUpEach(QueueState state, LiveQueue queue, int messages)
     {
         for (var left = messages; left > 0 && HasOverdueTimer(state, queue); left--)
@@ -63,7 +72,7 @@ internal static class TimerProcessor
         }
     }
 
-    /// <summary>Whether a message is gone as soon as its overdue timers have run, so that nobody may receive it.</summary>
+    /// <summary>Whether a message has expired but its timer has not run yet. Nobody may receive such a message.</summary>
     public static bool HasExpired(QueueState state, int slot) =>
         state.IsBounded
         && Times.HasPassed(state.Messages.DueOf(slot), state.Clock)
@@ -121,7 +130,9 @@ internal static class TimerProcessor
     private static bool HasOverdueTimer(QueueState state, LiveQueue queue) =>
         queue.IsServing && Times.HasPassed(queue.Timers.NextDue, state.Clock);
 
-    /// <returns>The items of a step that it counts as. A dead letter gets a record, and is copied to its new queue.</returns>
+    /// <returns>
+    /// The cost of the timer in items. A dead letter costs more, because it gets a record and is copied to another queue.
+    /// </returns>
     private static int RunFirstTimer(QueueState state, LiveQueue queue)
     {
         var slot = queue.Timers.First;

@@ -19,7 +19,9 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     private readonly RunOperations _runs = new(state, transaction);
     private readonly KeyOperations _keys = new(state, KeyLimits.Account);
 
-    /// <summary>Whether the transaction has keys of clients that stay in this group.</summary>
+    /// <summary>
+    /// Whether the transaction uses a client's key that is bound to no queue, and so would stay in this group after a split.
+    /// </summary>
     private bool _hasKeys;
 
     /// <summary>Performs all operations, or none. Then the reply names the one that failed.</summary>
@@ -64,6 +66,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             }
         }
 
+        _transaction.EndChanges();
         reply.Finish();
     }
 
@@ -116,7 +119,9 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
 
     /// <param name="operation">The operation.</param>
     /// <param name="place">Counts the single operations that have passed.</param>
-    /// <param name="beyond">The place of its first message that exceeds what the queue accepts in its life; null for none.</param>
+    /// <param name="beyond">
+    /// The position of its first message beyond the queue's lifetime limit on accepted messages; null for none.
+    /// </param>
     private QueueStatus Check(in OperationReader operation, ref int place, out int? beyond)
     {
         beyond = null;
@@ -169,7 +174,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
 
     private QueueStatus CheckNack(in OperationReader operation)
     {
-        // A malformed text must fail in the first pass.
+        // Reading the error text throws if it is malformed. That must happen in the first pass, before anything has changed.
         _ = ErrorOf(operation);
         return _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds);
     }
@@ -190,7 +195,10 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         };
     }
 
-    /// <summary>A queue of another group cannot claim the name of one here. So the claim decides its creation, and can record that.</summary>
+    /// <summary>
+    /// Whether a key would register a queue of another group under the name of a queue in this one. The expectation that the key is absent
+    /// then fails, so one transaction decides whether the name is free.
+    /// </summary>
     private bool IsNameTaken(ReadOnlySpan<byte> key) =>
         state.Level >= ClusterLevel.Seventh
         && key.StartsWith(QueueLimits.HomeKeys)

@@ -8,10 +8,13 @@ namespace Wetware.Queue.Machine;
 
 /// <summary>
 /// An atomic change to several queues, in two passes over the same operations. The first pass calls a Check method for each operation, and
-/// then
-/// <see cref="CheckRoom"/>. If all return Ok, the second pass performs the operations in the same order. The first pass changes nothing,
-/// except that it can do overdue work.
+/// then <see cref="CheckRoom"/>. If all return Ok, the second pass performs the operations in the same order. The first pass changes
+/// nothing, except that it can do overdue work.
 /// </summary>
+/// <remarks>
+/// There is no undo, so the second pass must not fail. A transaction acks offset 7 twice. Each ack is valid alone, but the second would
+/// find no message. So the first pass claims each message that it checks, and a second claim is a conflict.
+/// </remarks>
 internal sealed class Transaction(QueueState state)
 {
     private readonly List<LiveQueue> _touched = [];
@@ -25,12 +28,30 @@ internal sealed class Transaction(QueueState state)
     private long _removed;
     private long _bytesAdded;
     private long _bytesRemoved;
+    private Pass _pass;
 
-    /// <summary>Whether the last checked message exceeds what a queue of clients accepts in its life. False below level 5.</summary>
+    private enum Pass : byte
+    {
+        /// <summary>No transaction is in progress.</summary>
+        None,
+
+        /// <summary>The first pass: operations are checked, and the messages that they name are claimed.</summary>
+        Checking,
+
+        /// <summary>The checks are over, and no message is claimed. The second pass follows if they have all passed.</summary>
+        Checked,
+    }
+
+    /// <summary>
+    /// Whether the last checked message exceeds the lifetime limit on accepted messages of a client's queue. Always false below cluster
+    /// level 5.
+    /// </summary>
     public bool IsBeyondAccepted { get; private set; }
 
     public void Begin()
     {
+        Invariant.Check(_pass != Pass.Checking && _claimed.Count == 0);
+        _pass = Pass.Checking;
         _counted.Clear();
         _stamp++;
         _touched.Clear();
@@ -51,6 +72,14 @@ internal sealed class Transaction(QueueState state)
         }
 
         _claimed.Clear();
+        _pass = Pass.Checked;
+    }
+
+    /// <summary>Ends the second pass. It must have used exactly the dedupe keys that the first one has hashed.</summary>
+    public void EndChanges()
+    {
+        Invariant.Check(_pass == Pass.Checked && _keyNext == _keyCount);
+        _pass = Pass.None;
     }
 
     public QueueStatus CheckEnqueue(QueueId id, bool hasKey, ReadOnlySpan<byte> key, in NewMessage message)
@@ -103,7 +132,7 @@ internal sealed class Transaction(QueueState state)
     }
 
     /// <summary>Checks a whole run at once, if its queue <see cref="LiveQueue.IsPlain"/> and no message breaks a limit.</summary>
-    /// <returns>False if it has done nothing, so that each message needs a <see cref="CheckEnqueue"/>.</returns>
+    /// <returns>False if the run was not checked. Then each message needs its own <see cref="CheckEnqueue"/>.</returns>
     public bool TryCheckRun(QueueId id, in RunReader run)
     {
         if (
@@ -253,7 +282,7 @@ internal sealed class Transaction(QueueState state)
 
         ref readonly var message = ref state.Messages.Read(slot);
         var isHeld =
-            message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease && message.SortKey > state.Clock;
+            message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease && message.Deadline > state.Clock;
         return isHeld ? Claim(queue, slot, leaves) : QueueStatus.LeaseLost;
     }
 

@@ -10,9 +10,14 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Executes the steps of a split. A queue passes through its phases once, and each step needs a certain phase. So a late
-/// step changes nothing.
+/// Executes the steps of a split, which moves queues to another group. The source queue goes from serving to leaving, and its copy from
+/// arriving to serving. Each step requires a certain phase, so a late step changes nothing.
 /// </summary>
+/// <remarks>
+/// Node 1 copies queue 5, and stalls with a step in flight which says that offset 7 is ready. Node 2 takes over, completes the copy and
+/// opens it, and a consumer leases offset 7. Then the step of node 1 arrives. The queue is no longer arriving, so the step is refused.
+/// Otherwise it would erase that lease.
+/// </remarks>
 /// <param name="state">The queues and messages.</param>
 /// <param name="reply">Receives the status, or the offset up to which the payloads are here.</param>
 internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
@@ -82,7 +87,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
                 Close(wire.Fields.Span);
                 break;
             case TransferStep.Key:
-                return AddKey(wire.Fields.Span, wire.Payloads.Span, wire.From);
+                return AddKey(wire.Fields.Span, wire.Payloads.Span, revision: wire.From);
             case TransferStep.Open when state.IsBounded:
                 return OpenInSteps(In(QueuePhase.Arriving));
             case TransferStep.Open:
@@ -91,6 +96,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             case TransferStep.Release:
                 return Delete(queue, QueuePhase.Leaving, QueueLimits.PurgeCountMax);
             case TransferStep.Discard:
+                // In this step, From holds a revision of keys, which this group must not fall behind.
                 if (state.Level > Protocol.ClusterLevel.First && wire.From > state.Keys.Revision)
                 {
                     Require(wire.From < long.MaxValue);
@@ -98,7 +104,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
                     state.Keys.RestoreRevision(wire.From);
                 }
 
-                // A late step must not create it.
+                // Using up the queue's number keeps a late Head step from creating the discarded copy again.
                 state.Queues.RestoreLastNumber(Math.Max(state.Queues.LastNumber, (int)wire.Queue));
                 return Delete(queue, QueuePhase.Arriving, QueueLimits.PurgeCountMax);
             case TransferStep.Revert:
@@ -116,7 +122,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
 
     private QueueStatus Add(LiveQueue queue, TransferStep step, Wire.Transfer.Reader wire)
     {
-        // A queue begins to open when its copy is complete. A node that continues the split repeats all steps.
+        // A queue that has begun to open is complete. A node that takes over the split repeats all steps, which are then ignored.
         if (queue.Opening is not null)
         {
             return QueueStatus.Ok;
@@ -206,7 +212,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
     }
 
     /// <summary>Removes the copies of messages that the source has removed.</summary>
-    /// <returns>False if the room of the step has ended before.</returns>
+    /// <returns>False if the step's budget of removals ran out first.</returns>
     private bool Remove(LiveQueue queue, ulong from, ulong until, ref int room)
     {
         Invariant.Check(queue.Phase == QueuePhase.Arriving);
@@ -224,7 +230,9 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         return true;
     }
 
-    /// <summary>The key keeps its revision, because a reader expects it.</summary>
+    /// <summary>
+    /// Adds a key that moves with its queue. It keeps its revision, because readers commit with an expectation of that revision.
+    /// </summary>
     private QueueStatus AddKey(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong revision)
     {
         Require(key.Length is > 0 and <= QueueLimits.KeyNameBytesMax && value.Length <= QueueLimits.ValueBytesMax);
@@ -253,7 +261,9 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         }
     }
 
-    /// <summary>Prepares some messages. When all are prepared, the queues enter service together.</summary>
+    /// <summary>
+    /// Builds a part of the ready lists and timers of the arriving queues. When all are built, the queues enter service together.
+    /// </summary>
     /// <returns><see cref="QueueStatus.QueueNotEmpty"/> if the step must be repeated.</returns>
     private QueueStatus OpenInSteps(List<LiveQueue> queues)
     {
@@ -283,7 +293,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
 
     private void Prepare(LiveQueue queue, ulong items, ulong grace)
     {
-        // After a failure, the queue starts again.
+        // The builder is detached while it works. If it throws, the next step starts with a new one.
         var opening = queue.Opening ?? new(state.Messages, queue);
         queue.Opening = null;
         state.Dirty.Add(queue);

@@ -12,7 +12,10 @@ internal readonly record struct DeliveryCount(uint Lease, uint Attempts, LeaseMa
     /// <summary>The count of attempts stops here.</summary>
     public const uint AttemptsMax = uint.MaxValue >> MarkBits;
 
-    /// <summary>Marks a new message while it waits for a date. No other message has a mark without a lease.</summary>
+    /// <summary>
+    /// The value that marks a new message as delayed until a date, so that a change of the date moves its deadline. No other message has a
+    /// mark without a lease.
+    /// </summary>
     public static DeliveryCount Dated => new(Lease: 0, Attempts: 0, LeaseMark.Only);
 
     /// <summary>The attempts, with the mark in the highest bits, as snapshots and the digest have them.</summary>

@@ -67,14 +67,14 @@ internal sealed class GroupTable(MessageStore messages)
 
     private ref int BucketOf(ulong group)
     {
-        // Clients choose the numbers. They cannot predict the runtime's hash of strings, so they cannot fill one bucket.
+        // Clients choose the group numbers. The runtime's hash of strings is randomized, so they cannot force all groups into one bucket.
         var hash = string.GetHashCode(MemoryMarshal.Cast<ulong, char>(new ReadOnlySpan<ulong>(in group)), StringComparison.Ordinal);
         var bit = 1 << BitOperations.Log2((uint)_buckets.Count);
         var number = hash & ((2 * bit) - 1);
         return ref _buckets[number < _buckets.Count ? number : number - bit];
     }
 
-    /// <returns>The slot that followed it before.</returns>
+    /// <returns>The slot that followed it in its old bucket.</returns>
     private int Chain(int slot)
     {
         ref var link = ref messages.Link(slot);

@@ -33,7 +33,7 @@ internal sealed class IndexParts(int offsetsLog) : IDisposable
 
     public IndexRange RangeOf(int queue, ulong offset) => new(queue, offset >> offsetsLog);
 
-    /// <summary>Lists a part, and takes its file.</summary>
+    /// <summary>Registers the stored part for a range. This object then owns its file.</summary>
     public void Add(IndexRange range, IndexPart part)
     {
         Invariant.Check(part.Count > 0 && _frozen is null);

@@ -12,7 +12,7 @@ internal sealed class MessageGroups(MessageStore messages)
 {
     private readonly GroupTable _table = new(messages);
 
-    /// <summary>Adds a message to its group. Its state must follow before the next call.</summary>
+    /// <summary>Adds a message to its group. The caller must set the message's state before it calls this object again.</summary>
     /// <returns>Whether it leads the group. Otherwise, it waits.</returns>
     public bool Enter(ulong group, int slot)
     {

@@ -16,16 +16,18 @@ internal sealed class MessagePage
     public const int Length = 1 << LengthLog;
     public const int LengthLog = 8;
 
-    /// <summary>A page with fewer messages than this part of its room is moved to a smaller one.</summary>
+    /// <summary>A closed page is compacted into smaller arrays when less than one in so many of its places is used.</summary>
     private const int ThinPart = 8;
 
     /// <summary>Bytes of this object, of the heads of its arrays, and of the references to it.</summary>
     private const int OverheadBytes = 280;
 
-    /// <summary>Its handle in the list of the <see cref="MessagePager"/>. A copy takes it over.</summary>
+    /// <summary>The page's handle in the LRU list of the <see cref="MessagePager"/>. A copy of the page inherits it.</summary>
     public int LruHandle;
 
-    /// <summary>The <see cref="MessageStore"/>'s generation at its last change; 0 if it has not changed since it was begun or loaded.</summary>
+    /// <summary>
+    /// The <see cref="MessageStore"/>'s generation at its last change; 0 if it has not changed since it was begun or loaded.
+    /// </summary>
     public long Generation;
 
     private Message[] _messages = new Message[Length];
@@ -35,10 +37,10 @@ internal sealed class MessagePage
     /// <summary>The lower 16 bits of both numbers of <see cref="DeliveryCount"/>. The mark is below the attempts.</summary>
     private uint[]? _tries;
 
-    /// <summary>Their upper 16 bits.</summary>
+    /// <summary>The upper 16 bits of both numbers of <see cref="DeliveryCount"/>, which are rarely needed.</summary>
     private uint[]? _manyTries;
 
-    /// <summary>The places of the messages in a smaller page.</summary>
+    /// <summary>For a compacted page: the position in the arrays for each index. Null for a full-size page.</summary>
     private byte[]? _places;
 
     /// <summary>No message is before this index.</summary>
@@ -59,7 +61,7 @@ internal sealed class MessagePage
     /// <summary>Whether later messages of the queue have another page.</summary>
     public bool IsClosed { get; set; }
 
-    /// <summary>Whether the page can be used again.</summary>
+    /// <summary>Whether the page has its full size, so that it can be reused once it is empty.</summary>
     public bool IsWhole => _places is null;
 
     /// <summary>Whether <see cref="Thin"/> would save an eighth of its room.</summary>
@@ -111,7 +113,7 @@ internal sealed class MessagePage
     }
 
     /// <summary>When a message changes with time; 0 for never.</summary>
-    public ulong DueOf(int index) => this[index].HasOrder ? ExpiryOf(index) : this[index].SortKey;
+    public ulong DueOf(int index) => this[index].HasOrder ? ExpiryOf(index) : this[index].Deadline;
 
     public Delivery DeliveryOf(int index) => new(DueOf(index), ExpiryOf(index), ReadLink(index).Group, TriesOf(index));
 
@@ -177,7 +179,7 @@ internal sealed class MessagePage
         (_tries, _manyTries) = (Gather(_tries, before), Gather(_manyTries, before));
     }
 
-    /// <summary>Writes the image, which only this process reads: the arrays, each after its length.</summary>
+    /// <summary>Serializes the page for eviction: each array after its length. Only this process reads the result.</summary>
     /// <returns>Its length, which is less than <see cref="Bytes"/>.</returns>
     public int Save(Span<byte> image)
     {
@@ -239,8 +241,8 @@ internal sealed class MessagePage
     }
 
     /// <summary>
-    /// Whether only the last messages of a whole page are left, or concurrent acks have overtaken its first. They usually leave next, and then
-    /// the page can be used again.
+    /// Whether a full-size page will probably be empty soon: only its last messages are left, or its first remaining one is leased. Such a
+    /// page is not compacted, so that it can be reused.
     /// </summary>
     private bool IsDraining() =>
         IsWhole && ((_least = FindFrom(0)) >= Length - (2 * Length / ThinPart) || _messages[_least].State == MessageState.Leased);

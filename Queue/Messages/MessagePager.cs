@@ -50,10 +50,10 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
         return true;
     }
 
-    /// <summary>Requests a page that is on disk. Returns whether it can be loaded without a wait.</summary>
+    /// <summary>Prefetches a page that is on disk. Returns whether it can be loaded without a wait.</summary>
     public bool Prefetch(int number) => cold.Prefetch(_cold[number].Block);
 
-    /// <summary>Takes a page back into an empty one.</summary>
+    /// <summary>Loads an evicted page from the disk into an empty page object.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
     public void Load(int number, MessagePage into, int epoch)
     {
@@ -70,7 +70,10 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
 
     public void Release() => _cold.Release();
 
-    /// <summary>Timers and groups reach their messages at random, so their pages stay in memory unless they take too much.</summary>
+    /// <summary>
+    /// Whether a page must stay in memory. Timers and groups access their messages at random, so pages with such messages stay, unless they
+    /// are mostly empty.
+    /// </summary>
     private static bool IsPinned(MessagePage page)
     {
         var isDense = page.IsWhole || page.Bytes <= page.Count * Limits.PageBytesPerMessage;

@@ -11,7 +11,7 @@ namespace Wetware.Queue.Messages;
 /// Invariant: <see cref="HashSum"/> is the sum of the hashes of all messages, except while one is changed.
 /// </summary>
 /// <param name="cache">Moves pages to the disk. Any method can read one from there, and throw an <see cref="IOException"/>.</param>
-/// <param name="parts">Learns which pages change.</param>
+/// <param name="parts">Is told which pages change, so that the next snapshot writes only those.</param>
 internal sealed class MessageStore(MessagePager cache, IndexParts parts)
 {
     private const int IndexMask = MessagePage.Length - 1;
@@ -21,12 +21,14 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     private readonly Stack<MessagePage> _spare = new();
     private readonly Stack<int> _free = new();
 
-    // The same as _pages, which is faster to read but would have to be copied by a freeze.
+    // A second table of the same pages, which can be frozen without a full copy. _pages is faster to read.
     private readonly PagedArray<MessagePage?> _freezable = new(0);
     private MessagePage?[] _pages = new MessagePage?[16];
     private int _lastPage;
 
-    /// <summary>Counts the freezes and loads, so that only the first change of a page after each takes more than a comparison.</summary>
+    /// <summary>
+    /// Counts the freezes and loads. A page with the current generation was already changed since, so further changes need no bookkeeping.
+    /// </summary>
     private long _generation = 1;
 
     /// <summary>The page that <see cref="Compact"/> has seen last, and the number of pages that it has still to see.</summary>
@@ -50,7 +52,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// <summary>A message, for reading. The reference is valid until the next change.</summary>
     public ref readonly Message Read(int slot) => ref PageOf(slot)[slot & IndexMask];
 
-    /// <summary>Requests the page of a message. Returns whether it can be read without a wait.</summary>
+    /// <summary>Prefetches the page of a message. Returns whether it can be read without a wait.</summary>
     public bool Prefetch(int slot) => _pages[slot >> MessagePage.LengthLog] is not null || cache.Prefetch(slot >> MessagePage.LengthLog);
 
     /// <summary>
@@ -114,7 +116,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         return Own(slot >> MessagePage.LengthLog).Add(slot & IndexMask, count);
     }
 
-    /// <summary>Removes a message.</summary>
+    /// <summary>Frees the slot of a message, and takes the message out of the digest.</summary>
     /// <returns>Whether its page was released, because it is empty.</returns>
     public bool Remove(int slot)
     {
@@ -220,7 +222,9 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         return _unswept > 0 || cache.Victim != 0;
     }
 
-    /// <summary>Lists the parts from which the messages were just loaded.</summary>
+    /// <summary>
+    /// Registers the snapshot parts from which the messages were just loaded, so that the next snapshot can refer to them.
+    /// </summary>
     public void Adopt(IEnumerable<(IndexRange Range, IndexPart Part)> loaded)
     {
         _generation++;

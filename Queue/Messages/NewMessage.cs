@@ -22,7 +22,7 @@ internal readonly ref struct NewMessage
     /// <summary>Milliseconds until it is removed, unless it is leased or dead then; 0 for never.</summary>
     public ulong TimeToLive { get; init; }
 
-    /// <summary>Whether it belongs to the next round of a packed queue with lanes.</summary>
+    /// <summary>Whether the message belongs to the next round of a packed queue with lanes.</summary>
     public bool IsHeld { get; init; }
 
     /// <summary>Bytes that the queue stores.</summary>

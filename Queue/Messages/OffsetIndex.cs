@@ -77,7 +77,7 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
         return bytes;
     }
 
-    /// <summary>Removes a message.</summary>
+    /// <summary>Removes the message in a slot from the message store, and forgets its page if that is now empty.</summary>
     public void Remove(int slot)
     {
         var number = messages.OffsetOf(slot) / PageLength;

@@ -10,7 +10,7 @@ namespace Wetware.Queue.Messages;
 /// </summary>
 internal sealed class Timeline
 {
-    /// <summary>More spans than any time can have.</summary>
+    /// <summary>The maximum number of spans. Merging keeps a timeline far below it.</summary>
     public const int SpansMax = 1 << 14;
 
     private const ulong SpanMilliseconds = 1000;
@@ -84,7 +84,10 @@ internal sealed class Timeline
         }
     }
 
-    /// <summary>Returns a copy in which the spans before a time are later. They must stay before it.</summary>
+    /// <summary>
+    /// Returns a copy in which the spans before a time are moved later. If one would then reach that time, it returns this timeline
+    /// unchanged.
+    /// </summary>
     public Timeline Postpone(ulong before, ulong milliseconds)
     {
         var copy = new Timeline();

@@ -12,17 +12,19 @@ internal sealed class DamageSearch(QueueState state)
     /// <summary>Messages and keys that a step passes, in about a millisecond.</summary>
     private const int EffortMax = 16 << 10;
 
-    /// <summary>What a read from the disk counts for, beside one for every <see cref="BytesPerEffort"/>.</summary>
+    /// <summary>The effort of one read from the disk. Each <see cref="BytesPerEffort"/> bytes add one more.</summary>
     private const int ReadEffort = 64;
     private const int BytesPerEffort = 256;
 
-    /// <summary>The queues that are left, as records name them. The first is being searched.</summary>
+    /// <summary>
+    /// The queue numbers that are still to be searched; negative for blocks, and 0 for values. The first is being searched.
+    /// </summary>
     private readonly Queue<int> _queues = new();
     private ulong _offset;
     private byte[] _key = [];
     private int _effort;
 
-    /// <summary>Searches on. It pauses while the list of damaged records is full.</summary>
+    /// <summary>Continues the search for one step. It pauses while the list of damaged records is full.</summary>
     /// <returns>Whether another step can find more.</returns>
     public bool Step()
     {

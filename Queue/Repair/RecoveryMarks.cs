@@ -22,7 +22,10 @@ internal static class RecoveryMarks
         state.Seal();
     }
 
-    /// <summary>Gives the positions of readers a new revision, so that none that has read a lost message can commit its offset.</summary>
+    /// <summary>
+    /// Gives the stored positions of all readers a new revision. A reader from before the recovery then fails to commit, instead of
+    /// skipping new messages that reuse the offsets of lost ones.
+    /// </summary>
     public static void FenceReaders(QueueState state)
     {
         var positions = new List<(byte[] Key, byte[] Value)>();

@@ -45,7 +45,7 @@ internal static class Salvage
         repair.SearchAll();
         var broken =
             from record in state.Payloads.Damaged
-            where record.Queue < 0 && !(keepsMissing && record.Health == PayloadHealth.Missing)
+            where record.IsBlock && !(keepsMissing && record.Health == PayloadHealth.Missing)
             let queue = PayloadOwner.QueueOf(state, record.Queue)!
             where queue.Lanes is not null || queue.Backlog!.Keys.Count > 0
             select queue;
@@ -66,7 +66,7 @@ internal static class Salvage
         var queue = PayloadOwner.QueueOf(state, damaged.Queue)!;
         if (damaged.IsNeededByCommands)
         {
-            // Blocks refer to each other, so a packed queue cannot do without one.
+            // A packed queue's lists and keys span its blocks, so losing one block empties the whole queue.
             state.Lifecycle.Purge(queue, ulong.MaxValue, int.MaxValue);
         }
         else if (queue.Index.Find(damaged.Offset) is not 0 and var slot)

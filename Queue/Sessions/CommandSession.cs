@@ -17,14 +17,16 @@ internal sealed class CommandSession(ulong id, uint account)
     public Block[] Replies = new Block[QueueLimits.SessionWindow];
     public readonly ulong[] ReplyHashes = new ulong[QueueLimits.SessionWindow];
 
-    /// <summary>Tells whether a frozen copy shares <see cref="Sequences"/> and <see cref="Replies"/>.</summary>
+    /// <summary>
+    /// The epoch in which <see cref="Sequences"/> and <see cref="Replies"/> were allocated. It tells whether a frozen copy shares them.
+    /// </summary>
     public int Epoch = 1;
 
     /// <summary>The replicated time of the latest command.</summary>
     public ulong LastUsed;
     private ulong _hash;
 
-    /// <summary>Its place in the order of use. It is reused, so that a command allocates nothing.</summary>
+    /// <summary>The session's node in the LRU list of sessions. It is reused, so that a command allocates nothing.</summary>
     public LinkedListNode<CommandSession> Node => field ??= new(this);
 
     /// <summary>Updates the session's part of the digest and returns the change of the digest.</summary>

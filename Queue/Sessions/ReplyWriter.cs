@@ -101,7 +101,10 @@ internal sealed class ReplyWriter : IDisposable
     /// <inheritdoc cref="QueueReply.NeedsIdleConsumer"/>
     public void NeedsIdleConsumer(ulong clock) => Status(QueueStatus.Ok, QueueReply.NeedsIdleMark, clock);
 
-    /// <summary>Marks a reply with messages in the field of failed transactions, so that snapshots keep the mark.</summary>
+    /// <summary>
+    /// Marks a lease reply in which this replica lacks a payload. The mark reuses the field for a transaction's failed operation, so it is
+    /// stored with the reply in snapshots.
+    /// </summary>
     public void MarkIncomplete() => _leased.Failed = 1;
 
     public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge)

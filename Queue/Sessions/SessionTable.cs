@@ -34,7 +34,9 @@ internal sealed class SessionTable
 
     public ulong Digest => StateHash.Mix(_hashSum, NextId);
 
-    /// <summary>The number of kept replies that <see cref="ReplyWriter.IsIncomplete"/>. Their hashes are local.</summary>
+    /// <summary>
+    /// The number of stored replies in which this replica lacked a payload. Their hashes differ from those of other replicas.
+    /// </summary>
     public int IncompleteReplies { get; private set; }
 
     /// <summary>All sessions, the longest idle first.</summary>
@@ -150,7 +152,7 @@ internal sealed class SessionTable
         return session;
     }
 
-    /// <summary>Makes room for another session of an account, if it has as many as it can.</summary>
+    /// <summary>Ends an account's longest-idle session if the account has reached its limit of sessions.</summary>
     private void EndOldestOf(uint account)
     {
         CommandSession? first = null;

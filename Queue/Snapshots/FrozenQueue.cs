@@ -9,7 +9,7 @@ internal sealed class FrozenQueue(LiveQueue queue)
     public readonly int Number = queue.Number;
     public readonly QueueHeader Head = new(queue);
 
-    /// <summary>Its lanes; null if it has none.</summary>
+    /// <summary>The queue's lanes; null if it has none.</summary>
     public readonly LaneRecord[]? Lanes = queue.Lanes?.All.Select(static lane => lane.Record).ToArray();
 
     public readonly FrozenBacklog? Backlog = queue.Backlog is { } backlog ? new(backlog) : null;

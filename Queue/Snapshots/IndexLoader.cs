@@ -92,7 +92,8 @@ internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int
         Load(queue, reader, (int)count);
         SnapshotReader.Require(!reader.HasMore, "the snapshot contains extra bytes");
 
-        // The writer may have had ranges of another size. The part serves only if it has all messages of one of ours.
+        // The snapshot may have been written with another range size. A part can be reused only if it holds exactly one of this state's
+        // ranges.
         var parts = state.Messages.Parts;
         var range = parts.RangeOf(queue.Number, _least - 1);
         var isWhole =
@@ -160,7 +161,10 @@ internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int
         }
     }
 
-    /// <summary>Adds the messages that only continue a backlog after another one, a page at a time.</summary>
+    /// <summary>
+    /// Loads the following messages in bulk, a page at a time, as long as they are ready, never leased, and consecutive in offset, order
+    /// and location.
+    /// </summary>
     /// <returns>Their number.</returns>
     private int LoadFollowing(LiveQueue queue, SnapshotReader reader, ref SavedMessageFormat format, in SavedMessage before, int most)
     {
@@ -170,7 +174,7 @@ internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int
             return 0;
         }
 
-        // They differ only in offset and order, so the last one decides for all.
+        // These messages differ only in offset and order, so checking the last one checks all.
         Check(queue, before with { Offset = before.Offset + (uint)count, Order = before.Order + (uint)count });
         var rest = reader.Take(count * SavedMessageFormat.BytesMin);
         var order = before.Order;
@@ -209,7 +213,7 @@ internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int
         );
         if (_parts is [.., var (range, part)] && range == state.Messages.Parts.RangeOf(queue.Number, saved.Offset))
         {
-            // The last part has only the start of this range.
+            // This message belongs to the range of the previous part. So that part is incomplete, and cannot be reused.
             part.File.Dispose();
             _parts.RemoveAt(_parts.Count - 1);
         }

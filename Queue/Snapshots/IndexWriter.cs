@@ -14,7 +14,7 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="chunks">For each chunk, its name in the snapshot; 0 if it is not there.</param>
 internal sealed class IndexWriter(FrozenState state, uint[] chunks)
 {
-    /// <summary>A range that has less than one in so many of its messages is not worth a file.</summary>
+    /// <summary>A range gets no file of its own if less than one in so many of its offsets has a message.</summary>
     private const int SparsePart = 16;
 
     private readonly Dictionary<IndexRange, (int Count, int Bytes)> _shared = [];
@@ -26,8 +26,9 @@ internal sealed class IndexWriter(FrozenState state, uint[] chunks)
     private bool HasRanges => state.Level >= ClusterLevel.Eighth;
 
     /// <summary>
-    /// Appends the parts of a large state. It refers to those that have not changed, and writes the other full ranges whose payloads are
-    /// all in parts too. The range that new messages go to gets none, because it would be outdated at once.
+    /// Appends the message index of a large state as separate files (parts). It reuses the parts of unchanged ranges, and writes new ones
+    /// for completed ranges whose payloads are all in files too. The range that receives new messages gets none, because it would be
+    /// outdated at once.
     /// </summary>
     public void WriteParts(IPartWriter? output)
     {
@@ -54,7 +55,7 @@ internal sealed class IndexWriter(FrozenState state, uint[] chunks)
         }
     }
 
-    /// <summary>The pages of a queue that are in no part. Only their payloads can be outside whole chunks.</summary>
+    /// <summary>The pages of a queue that no index part covers. Only their payloads may need to be copied into the snapshot.</summary>
     public IEnumerable<MessagePage> UnsharedPagesOf(int queue) =>
         state.Read(RangesOf(queue).Where(pages => !_shared.ContainsKey(pages.Key)).SelectMany(static pages => pages));
 

@@ -106,7 +106,8 @@ internal static class QueueExport
     }
 
     /// <summary>
-    /// The position is a bucket and a count of its sorted keys. Clients can search for keys of one bucket, so it need not fit a step.
+    /// Writes the next dedupe keys, and returns the position after them: a bucket, and how many of its sorted keys are done. One bucket can
+    /// take several steps, because clients can craft keys that all fall into it.
     /// </summary>
     private static ulong WriteFingerprints(ref SnapshotWriter writer, DedupeWindow? keys, ulong from)
     {

@@ -54,7 +54,7 @@ internal sealed class QueueHeader(LiveQueue queue)
         return added;
     }
 
-    /// <summary>Gives a queue of a split the options that it has in the end. An update can have changed them during the copy.</summary>
+    /// <summary>Updates a copied queue to the final options of its source, which may have changed during the copy.</summary>
     public static void ReloadOptions(SnapshotReader reader, QueueState state, LiveQueue queue)
     {
         var (number, options) = (reader.UInt32(), ReadOptions(reader, QueueSnapshot.Format).Options);

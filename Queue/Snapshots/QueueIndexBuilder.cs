@@ -5,9 +5,9 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>
-/// Builds the lines, groups and timers of a queue from its messages, one message at a time. It first visits the messages by offset, and
-/// sorts the ready and waiting ones in short runs. Then it merges the runs. The messages must not change meanwhile.
-/// Invariant: what it has built follows from the messages and <see cref="Done"/>, so a restored replica can build the same.
+/// Builds the ready lists, groups and timers of a queue from its messages, in resumable steps. It first visits the messages by offset, and
+/// sorts the ready and waiting ones into short runs. Then it merges the runs. The messages must not change meanwhile. Invariant: what it
+/// has built follows from the messages and <see cref="Done"/>, so a restored replica can build the same.
 /// </summary>
 internal sealed class QueueIndexBuilder
 {
@@ -33,7 +33,7 @@ internal sealed class QueueIndexBuilder
         queue.Timers.Clear();
     }
 
-    /// <summary>The number of items that are done.</summary>
+    /// <summary>The work done so far: one item for each visited message, and one for each merged message.</summary>
     public ulong Done { get; private set; }
 
     /// <summary>The slot of the message that is visited next; 0 after the last one.</summary>
@@ -42,7 +42,7 @@ internal sealed class QueueIndexBuilder
     /// <summary>The number of items that a queue needs until it can enter service.</summary>
     public static ulong ItemsLeft(LiveQueue queue) => queue.Live + queue.Ready + queue.Waiting - (queue.Opening?.Done ?? 0);
 
-    /// <summary>Does some items, which must be left.</summary>
+    /// <summary>Does a number of work items, at most <see cref="ItemsLeft"/>.</summary>
     /// <exception cref="QueueSnapshotException">The messages do not fit together. This object must not be used again.</exception>
     public void Advance(ulong items)
     {
@@ -55,7 +55,9 @@ internal sealed class QueueIndexBuilder
         }
     }
 
-    /// <summary>The places from a slot to the end of its page, if a ready message there needs only a place in the line.</summary>
+    /// <summary>
+    /// The messages from a slot to the end of its page, if the page has no expiries or groups and the queue no lanes; otherwise empty.
+    /// </summary>
     private Span<Message> PlainFrom(int slot) => _queue.Lanes is null ? _messages.PlainFrom(slot) : default;
 
     /// <summary>Visits the next message, and the ready ones that follow it in a plain page.</summary>

@@ -10,12 +10,16 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>
-/// Writes the machine's replicated state: first the full chunks of a large state, which are parts of the snapshot, like the ranges of
-/// the index that follow them (<see cref="IndexWriter"/>), and then all other
-/// payloads as records, queue by queue in the order of their offsets, and the other large values. Then follow the lengths of those
-/// chunks, clock, queues with their keys and messages, keys with values, sessions with their replies, the position where these fields
-/// start, and their checksum. So a machine can be loaded without its payloads.
+/// Writes the machine's replicated state as a snapshot. The payloads come first, so that a machine can be loaded without reading them.
 /// </summary>
+/// <remarks>
+/// The sections, in order:
+/// 1. For a large state: the full payload chunks, and then the ranges of the message index, as separate files (parts).
+/// 2. All other payloads as records, queue by queue in the order of their offsets, and then the other large values.
+/// 3. The fields: the lengths of the chunks, the clock, the queues with their dedupe keys and messages, the keys with their values, and the
+///    sessions with their replies.
+/// 4. The position at which the fields start, and their checksum.
+/// </remarks>
 internal static class QueueSnapshot
 {
     /// <summary>The format of level 1, and of the steps of a split. A snapshot starts with "WWQ" and the digit of its format.</summary>

@@ -91,7 +91,8 @@ internal struct SavedMessageFormat
     }
 
     /// <summary>
-    /// Counts the leading messages that only continue a backlog: each is ready, was never leased, and has the next offset, order and place.
+    /// Counts the leading messages that can be loaded in bulk: each is ready, was never leased, and has the next offset, order and
+    /// location.
     /// </summary>
     /// <param name="fields">The next messages, from the sixth format on.</param>
     /// <param name="priority">The priority that they must have.</param>

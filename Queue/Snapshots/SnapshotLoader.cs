@@ -96,8 +96,8 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         return (applied, digest);
     }
 
-    /// <summary>Finds the part with the fields.</summary>
-    /// <returns>The position of this part.</returns>
+    /// <summary>Reads the format, and moves the reader to the section with the fields.</summary>
+    /// <returns>The position of that section.</returns>
     private long Begin()
     {
         Span<byte> field = stackalloc byte[sizeof(ulong)];
@@ -128,7 +128,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
     {
         if (!HasPayloadsFirst)
         {
-            // A digest of another kind.
+            // The older formats end with a digest that this release does not compute. It is skipped.
             _ = _reader.UInt64();
             _reader.End();
             return;

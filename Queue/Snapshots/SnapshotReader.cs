@@ -11,7 +11,7 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="from">The position of the first field.</param>
 internal sealed class SnapshotReader(IStoredBytes bytes, long from)
 {
-    /// <summary>More than the longest field, a reply.</summary>
+    /// <summary>The size of the buffer. It exceeds the longest field, which is a stored reply.</summary>
     private const int BufferBytes = 2 * Limits.ArenaChunkBytes;
 
     private readonly long _end = Math.Max(from, bytes.Length - sizeof(uint));

@@ -45,7 +45,7 @@ internal sealed class StateBuilder(QueueState state)
         state.Messages.Seal(slot);
     }
 
-    /// <summary>Puts the messages of a queue in their lines, and starts their timers.</summary>
+    /// <summary>Puts a queue into service: it builds the ready lists and groups, and starts the timers.</summary>
     /// <exception cref="QueueSnapshotException">They do not fit together. The queue keeps its phase.</exception>
     public void Serve(LiveQueue queue)
     {

@@ -151,7 +151,7 @@ internal sealed class Arena
         if (slab.Used == 0)
         {
             size.Open.Remove(slab.Link);
-            // The larger one stays, so that a steady load soon needs no new chunks.
+            // Of two empty chunks, the larger one is kept, so that a steady load soon needs no new chunks.
             var other = size.Empty;
             (size.Empty, other) =
                 other is not null && _chunks[other.Number].Length > _chunks[slab.Number].Length ? (other, slab) : (slab, other);
@@ -202,7 +202,7 @@ internal sealed class Arena
     /// <summary>The chunks for blocks of one size.</summary>
     private sealed class SizeClass
     {
-        /// <summary>Those that are neither full nor empty.</summary>
+        /// <summary>The chunks that are neither full nor empty.</summary>
         public LinkedList<Slab> Open { get; } = new();
 
         public Slab? Empty { get; set; }

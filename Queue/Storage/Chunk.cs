@@ -11,7 +11,10 @@ internal sealed class Chunk(int number)
 {
     public readonly int Number = number;
 
-    /// <summary>The number of frozen copies that were made before it came into use; the largest number while it is unused.</summary>
+    /// <summary>
+    /// The number of freezes before this chunk came into use, so that an older frozen copy ignores it. The largest number while it is
+    /// unused.
+    /// </summary>
     public volatile int UsedSince = int.MaxValue;
 
     /// <summary>Where the chunk is in the snapshot from which the machine was loaded; -1 if it is not there.</summary>
@@ -20,7 +23,10 @@ internal sealed class Chunk(int number)
     /// <summary>The content, if it is in memory.</summary>
     public byte[]? Bytes;
 
-    /// <summary>The payloads of which the log has a copy, while the chunk has no file; null for none.</summary>
+    /// <summary>
+    /// The ranges of this chunk that the write-ahead log also holds, so that its file can refer to them. Null if there are none, and once
+    /// it has a file.
+    /// </summary>
     public List<LogExtent>? Logged;
 
     /// <summary>
@@ -38,16 +44,18 @@ internal sealed class Chunk(int number)
     /// <summary>Whether a frozen copy reads <see cref="Bytes"/>, so that this memory cannot be used again.</summary>
     public bool IsShared;
 
-    /// <summary>Whether its file has failed a read. Then each record is read and verified alone, and compaction skips it.</summary>
+    /// <summary>Whether the chunk's file has failed a read. Then each record is read and verified alone, and compaction skips it.</summary>
     public volatile bool IsDamaged;
 
     /// <summary>Whether the next <see cref="DamageSearch"/> looks at it.</summary>
     public bool IsSuspect;
 
-    /// <summary>Whether the current one does.</summary>
+    /// <summary>Whether the <see cref="DamageSearch"/> in progress looks at it.</summary>
     public bool IsSearched;
 
-    /// <summary>Whether it comes from a snapshot and was not verified since. Then it can have records that are marked as lost.</summary>
+    /// <summary>
+    /// Whether the chunk comes from a snapshot and was not verified since. Then it can have records that are marked as lost.
+    /// </summary>
     public volatile bool IsUnread;
 
     /// <summary>Bytes of all its records.</summary>
@@ -59,7 +67,7 @@ internal sealed class Chunk(int number)
     /// <summary>The chunk that was filled after this one, and is probably read after it.</summary>
     public Chunk? Next;
 
-    /// <summary>Its handle in the list of the <see cref="ChunkCache"/>; 0 without <see cref="Bytes"/>.</summary>
+    /// <summary>The chunk's handle in the list of the <see cref="ChunkCache"/>; 0 without <see cref="Bytes"/>.</summary>
     public int LruHandle;
 
     /// <summary>Whether the content can be read from a disk.</summary>
@@ -67,7 +75,9 @@ internal sealed class Chunk(int number)
 
     public bool IsWriting => Write != 0;
 
-    /// <summary>Can be called on any thread while the chunk is in use. Returns whether the damage is new.</summary>
+    /// <summary>
+    /// Marks the chunk as damaged and suspect. Returns whether the damage is new. Any thread can call it while the chunk is in use.
+    /// </summary>
     public bool MarkDamaged()
     {
         if (IsDamaged)

@@ -33,8 +33,8 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     public Action? Damaged => options.Damaged;
 
     /// <summary>
-    /// While nobody reads, the cache stays at half its size. A backlog that outgrows it loses its oldest chunks, which consumers would
-    /// read first, so more memory would save no read. Followers never read.
+    /// The size to which the cache shrinks: half of its maximum while nobody reads, as on followers. A growing backlog evicts its oldest
+    /// chunks, which consumers need first, so more memory would save no read.
     /// </summary>
     private long BytesWanted => _bytesSinceRead > BytesMax / 2 ? BytesMax / 2 : BytesMax;
 
@@ -83,7 +83,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>Bytes of memory that wait for the next chunks.</summary>
     public long SpareBytes => _pages.SpareBytes;
 
-    /// <summary>Releases spare memory, and what exceeds a share that has become smaller.</summary>
+    /// <summary>Releases unused buffers, and evicts chunks if this machine's share of the memory has shrunk.</summary>
     public void Trim(Chunk? filling)
     {
         BytesMax = Math.Min(BytesMax, options.CacheBytes);
@@ -143,7 +143,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         }
     }
 
-    /// <summary>Requests a range for the next command. Returns whether it can be read without a wait.</summary>
+    /// <summary>Prefetches a range for the next command. Returns whether it can be read without a wait.</summary>
     public bool Prefetch(Chunk chunk, int start, int length, ReadKind kind) =>
         chunk.Bytes is not null
         || (chunk is { File: { } file, IsDamaged: false } && options.Prefetched?.Request(file, start, length, kind) == true);
@@ -184,7 +184,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         (chunk.IsDamaged, chunk.IsSuspect, chunk.IsSearched) = (false, false, false);
     }
 
-    /// <summary>Gives the chunks their files, as far as these are written.</summary>
+    /// <summary>Attaches the files of completed background writes to their chunks.</summary>
     public void EndWrites()
     {
         while (Files is not null && Files.TryEnd(out var write, out var file))

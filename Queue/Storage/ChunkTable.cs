@@ -49,6 +49,6 @@ internal sealed class ChunkTable
         _free.Push(chunk);
     }
 
-    /// <summary>No chunk may be returned until the copy is released.</summary>
+    /// <summary>Returns a frozen view of the chunks. No chunk may be passed to <see cref="Return"/> until the view is released.</summary>
     public FrozenPayloads Freeze(Chunk? filling, ChunkCache cache, bool isLarge) => new(_all, _freezes++, filling, cache, isLarge);
 }

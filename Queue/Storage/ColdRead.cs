@@ -5,7 +5,9 @@ namespace Wetware.Queue.Storage;
 /// <summary>A range of a file that a query or a command needs, and that no cache has. Its caller reads it, and asks again.</summary>
 internal sealed class ColdRead(IStoredBytes file, long position, int length)
 {
-    /// <summary>Set when the read is complete, so a read that was given up can still end.</summary>
+    /// <summary>
+    /// The fetched bytes. They are published only when complete, because a read that has timed out may still finish on its thread.
+    /// </summary>
     private volatile byte[]? _bytes;
 
     public bool IsFetched => _bytes is not null;

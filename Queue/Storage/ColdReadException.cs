@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Wetware.Queue.Storage;
 
-/// <summary>Ends a query that would wait for the disk. It does not leave the machine.</summary>
+/// <summary>Aborts a query that would have to wait for the disk. The queue machine catches it, so its callers never see it.</summary>
 [SuppressMessage("Design", "CA1064", Justification = "No caller of the machine sees it.")]
 internal sealed class ColdReadException(ColdRead read) : Exception
 {

@@ -64,7 +64,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
     {
-        // The sparsest chunk is at least a third empty.
+        // The sparsest chunk is at least a third empty. So emptying three chunks for each chunk of new blocks keeps up.
         var left = 1 + (3 * _added / options.ChunkBytes);
         for (_added = 0; left > 0 && _payloads.FindSparse() is { } chunk; left--)
         {
@@ -119,7 +119,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
         }
         catch (IOException)
         {
-            // The file reports its damage. The machine can continue until it needs one of these blocks.
+            // The chunk is marked as damaged. The machine can continue until a command needs one of its blocks.
             _payloads.Suspect(chunk, isDamaged: true);
         }
     }

@@ -5,4 +5,8 @@ namespace Wetware.Queue.Storage;
 /// <param name="Offset">The offset in its header.</param>
 /// <param name="Place">Where it is.</param>
 /// <param name="Health">What is left of it.</param>
-internal readonly record struct DamagedRecord(int Queue, ulong Offset, PayloadLocation Place, PayloadHealth Health);
+internal readonly record struct DamagedRecord(int Queue, ulong Offset, PayloadLocation Place, PayloadHealth Health)
+{
+    /// <summary>Whether the record is a block of a packed queue. Blocks are stored under the negated number of their queue.</summary>
+    public bool IsBlock => Queue < 0;
+}

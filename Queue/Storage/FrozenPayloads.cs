@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// A copy of all payloads that one thread at a time can read until it is released. Those on a disk are read from there, with more at once
-/// as long as they follow each other.
-/// Invariant: a stored chunk keeps its place and its length until then. So only the others are copied.
+/// A frozen view of all payloads, which one thread at a time can read until it is released. Stored chunks are read from the disk, with a
+/// read-ahead that grows while the reads are sequential. Invariant: a stored chunk keeps its place and its length until the release, so
+/// only the other chunks need a record here.
 /// </summary>
 internal sealed class FrozenPayloads
 {
@@ -95,7 +95,8 @@ internal sealed class FrozenPayloads
 
         if (place.Chunk != _chunk || place.Start < _from || place.Start + length > _until)
         {
-            // Several queues can share a chunk, and their messages are read one queue after another.
+            // The read-ahead grows only for sequential reads. Queues that share a chunk are read one after another, which skips around in
+            // it.
             var isNext = place.Start == (place.Chunk == _chunk ? _until : 0);
             Fill(place.Chunk, place.Start, Math.Min(Math.Max(length, isNext ? 4 * (_until - _from) : 0), used - place.Start));
         }
@@ -106,7 +107,7 @@ internal sealed class FrozenPayloads
             return record;
         }
 
-        // A file notices and reports its damage when it is read as a whole.
+        // The record is damaged. Reading the whole chunk makes its file check its checksum and report the damage.
         record = Fill(place.Chunk, 0, used).Slice(place.Start, length);
         return PayloadRecord.IsLost(record, place.Length)
             ? Lost(record, new(queue, offset, place, PayloadHealth.Lost))

@@ -13,7 +13,7 @@ internal interface IBlockStore
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
     ReadOnlySpan<byte> Read(uint number);
 
-    /// <summary>Requests a block for the next command. Returns whether it can be read without a wait.</summary>
+    /// <summary>Prefetches a block for the next command. Returns whether it can be read without a wait.</summary>
     bool Prefetch(uint number);
 
     void Free(uint number);

@@ -3,10 +3,10 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// The page cache under chunks, leaves of keys and pages of messages. It lists the pages that are in memory, from the least to the most
-/// recently used, counts their size, and reuses their buffers. Their owner writes them back, and keeps the handle of each, which is 0 while
-/// it is not listed. All operations take constant time, and only growth allocates.
-/// Invariant: the listed entries form a ring with entry 0, whose item is the default value.
+/// The LRU list and buffer pool behind the caches of payload chunks, key leaves and message pages. It orders the pages in memory by use,
+/// sums their sizes, and reuses their buffers. The owner writes pages back, and stores each page's handle, which is 0 while it is not
+/// listed. All operations take constant time, and only growth allocates. Invariant: the listed entries form a ring with entry 0, whose item
+/// is the default value.
 /// </summary>
 /// <param name="bufferBytes">The size of the buffers that are reused; 0 if the pages have memory of their own.</param>
 internal sealed class PageCache<T>(int bufferBytes = 0)
@@ -22,7 +22,10 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
 
     private readonly Stack<byte[]> _spare = new(SpareMax);
 
-    /// <summary>A log that is trimmed frees many buffers at once, and soon needs as many. It takes back those that still exist.</summary>
+    /// <summary>
+    /// Weak references to large buffers beyond the spares. A trimmed stream frees many at once and soon needs as many, so those that were
+    /// not collected yet are reused.
+    /// </summary>
     private readonly Stack<WeakReference<byte[]>> _released = new();
     private Entry[] _entries = new Entry[1];
     private int _last;
@@ -103,7 +106,7 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
 
     private byte[]? TakeSpare()
     {
-        // These go first, so that SpareBytes does not depend on the collector.
+        // Spares are taken before weakly held buffers, so that SpareBytes does not depend on the garbage collector.
         if (_spare.TryPop(out var spare))
         {
             return spare;

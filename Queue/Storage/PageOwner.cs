@@ -7,7 +7,9 @@ internal sealed class PageOwner
 {
     private int _sharedUntil;
 
-    /// <summary>The mark for new pages.</summary>
+    /// <summary>
+    /// The epoch that new pages get. Each freeze increments it, so pages with an older epoch are shared with the frozen copy.
+    /// </summary>
     public int Epoch { get; private set; } = 1;
 
     public bool IsShared(int epoch) => epoch <= _sharedUntil;

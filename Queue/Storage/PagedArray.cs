@@ -3,9 +3,8 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// An array in pages, of which a frozen copy can be taken. Any thread can read the copy while the original changes. The first change of a
-/// page after a freeze copies the page, and the first of all the list of pages. Otherwise a change costs one comparison more than in an
-/// array.
+/// An array with copy-on-write pages. Any thread can read a frozen copy while the original changes. After a freeze, the first change copies
+/// the list of pages, and the first change of each page copies that page. Other changes cost one comparison more than in a plain array.
 /// Invariant: while a frozen copy is held, no page that it shares is written.
 /// </summary>
 internal sealed class PagedArray<T>

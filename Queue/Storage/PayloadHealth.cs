@@ -6,12 +6,14 @@ internal enum PayloadHealth
     /// <summary>The bytes match their hash.</summary>
     Sound,
 
-    /// <summary>They do not, and their file fails its checksum too.</summary>
+    /// <summary>The bytes do not match their hash, and their file fails its checksum too.</summary>
     Damaged,
 
-    /// <summary>Their file is missing, truncated or unreadable. It may come back.</summary>
+    /// <summary>The payload's file is missing, truncated or unreadable. It may come back.</summary>
     Missing,
 
-    /// <summary>They do not match, and their record says so. Its file is sound, so snapshots and backups can contain it.</summary>
+    /// <summary>
+    /// The bytes are known to be wrong, and their record is marked so. Its file is intact, so snapshots and backups can contain it.
+    /// </summary>
     Lost,
 }

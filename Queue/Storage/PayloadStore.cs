@@ -33,7 +33,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>The bytes of all records, also of freed ones whose chunk is still needed.</summary>
     private long _recordBytes;
 
-    /// <summary>The bytes of all payloads with what they are stored with.</summary>
+    /// <summary>The bytes of all live records: the payloads with their headers and padding.</summary>
     public long BytesStored { get; private set; }
 
     /// <summary>Bytes of memory that the payloads take.</summary>
@@ -171,7 +171,9 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         Count(chunk, bytes, payload.Length);
         _cache.NoteWrite(chunk);
 
-        // Only messages stay in the log. Values are read one by one, and each such read would have to go through the map of its chunk.
+        // If the payload lies inside the command, the write-ahead log has it already, and the chunk's file need not store it again. For a
+        // command at byte 4,144 of segment 3 with a payload at its byte 100, the chunk notes "segment 3, byte 4,244". Values and blocks are
+        // always copied: they are read one by one, and each read would have to go through the chunk's extent map.
         if (
             queue > 0
             && Applying.Position.IsKnown
@@ -250,18 +252,18 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             Suspect(chunk, isDamaged: true);
         }
 
-        // A file notices and reports its damage when it is read as a whole.
+        // This also handles a damaged record: reading the whole chunk makes its file check its checksum and report the damage.
         return Read(message, queue, offset);
     }
 
-    /// <summary>Requests what <see cref="Read"/> needs.</summary>
+    /// <summary>Prefetches what <see cref="Read"/> needs.</summary>
     public void Prefetch(PayloadLocation place) => _cache.Prefetch(_chunks[place.Chunk], 0, _chunks[place.Chunk].Used, ReadKind.Chunk);
 
-    /// <summary>Requests what <see cref="ReadAlone"/> needs. Returns whether it is there.</summary>
+    /// <summary>Prefetches what <see cref="ReadAlone"/> needs. Returns whether it is in memory already.</summary>
     public bool PrefetchAlone(PayloadLocation place) =>
         _cache.Prefetch(_chunks[place.Chunk], place.Start, PayloadRecord.Bytes(place.Length), ReadKind.Block);
 
-    /// <summary>Requests the chunk that <see cref="FindSparse"/> will find soon, and returns it if it is there.</summary>
+    /// <summary>Prefetches the chunk that <see cref="FindSparse"/> will find soon, and returns it if it is in memory.</summary>
     public Chunk? PrefetchSparse() =>
         FindSparse(Limits.SparseChunks * 3 / 4) is { } chunk && _cache.Prefetch(chunk, 0, chunk.Used, ReadKind.Chunk) ? chunk : null;
 
@@ -298,8 +300,8 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     public (IStoredBytes Source, long Position) SourceOf(Chunk chunk) => _cache.SourceOf(chunk);
 
     /// <summary>
-    /// Finds a chunk whose payloads should move: one of a few that keep a snapshot on the disk, or the one with most freed bytes if a third
-    /// of all records is freed. Null while a frozen copy exists.
+    /// Finds a chunk to compact. The last few chunks that keep an old snapshot on the disk come first. Otherwise, once a third of all
+    /// record bytes is freed, it is the chunk with the most freed bytes. Null if there is none, and while a frozen copy exists.
     /// </summary>
     public Chunk? FindSparse(int slackChunks = Limits.SparseChunks)
     {
@@ -404,7 +406,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
         foreach (var chunk in _retired)
         {
-            // It may have been filled again, or be here twice.
+            // Since it was listed, the chunk may have been filled again, or retired through an earlier entry of this list.
             if (chunk.Live == 0 && (chunk.Bytes is not null || chunk.IsStored))
             {
                 Retire(chunk);
@@ -436,7 +438,10 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             : Note(new(queue, offset, place, PayloadRecord.IsLost(record, place.Length) ? PayloadHealth.Lost : PayloadHealth.Damaged));
     }
 
-    /// <summary>Takes the memory for one record. A failed read can still write to it, so only a successful one returns it.</summary>
+    /// <summary>
+    /// Takes the buffer for a single record. A read that has timed out can still write to it, so callers keep it for reuse only after a
+    /// success.
+    /// </summary>
     private byte[] TakeAlone(int length)
     {
         (var record, _alone) = (_alone.Length < PayloadRecord.Bytes(length) ? new byte[PayloadRecord.Bytes(length)] : _alone, []);

@@ -8,13 +8,22 @@ namespace Wetware.Queue.Storage;
 /// </summary>
 internal sealed class PrefetchBuffer
 {
-    /// <summary>More than the leases that take the small messages of one chunk one by one, with their acks.</summary>
+    /// <summary>
+    /// The number of commands for which prefetching stays on after a miss. It exceeds the single leases and acks that consume one chunk of
+    /// small messages.
+    /// </summary>
     private const int ActiveCommands = 32 << 10;
 
-    /// <summary>Enough for a full batch of keys, each in another leaf. A command waits for what is beyond it.</summary>
+    /// <summary>
+    /// The maximum prefetched bytes for one command: enough for a full batch of keys, each in another leaf. The command reads the rest
+    /// itself.
+    /// </summary>
     private const int BytesMax = 8 << 20;
 
-    /// <summary>Each round can reveal further reads: a page of messages names the chunks of their payloads.</summary>
+    /// <summary>
+    /// The maximum rounds of prefetching for one command. Each can reveal further reads: a page of messages names the chunks of their
+    /// payloads.
+    /// </summary>
     private const int RoundsMax = 8;
 
     private readonly Dictionary<(IStoredBytes File, int Position, int Length), ColdRead> _reads = [];
@@ -27,7 +36,9 @@ internal sealed class PrefetchBuffer
 
     public bool IsActive => _commands < _activeUntil && _rounds < RoundsMax;
 
-    /// <summary>Whether the page cache has lacked a block. Otherwise a second lookup of each key would gain nothing.</summary>
+    /// <summary>
+    /// Whether a single record was recently missing from the system's cache. Only then is it worth looking up each key in advance.
+    /// </summary>
     public bool WantsBlocks => _commands < _blocksUntil;
 
     /// <summary>Returns whether a range can be read without a wait. Otherwise <see cref="TakeMissing"/> lists it once.</summary>

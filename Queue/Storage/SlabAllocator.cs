@@ -10,7 +10,10 @@ namespace Wetware.Queue.Storage;
 /// <param name="cellBytes">Bytes of a cell, a power of two.</param>
 internal sealed class SlabAllocator(int cellBytes)
 {
-    /// <summary>Pages are so few that their headers stay in the processor's cache. The first one grows to this size.</summary>
+    /// <summary>
+    /// The base 2 logarithm of a page's size. Large pages are few, so their headers stay in the processor's cache. The first page grows up
+    /// to this size.
+    /// </summary>
     private const int PageLog = 20;
     private const int PageBytes = 1 << PageLog;
 

@@ -12,6 +12,6 @@ internal sealed class UnverifiedBytes(IStoredBytes file) : IStoredBytes
 
     public void Read(long position, Span<byte> destination) => IsPresent = file.TryReadUnverified(position, destination);
 
-    /// <summary>The file belongs to its chunk.</summary>
+    /// <summary>Does nothing, because the underlying file belongs to its chunk.</summary>
     public void Dispose() { }
 }
