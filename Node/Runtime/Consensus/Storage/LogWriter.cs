@@ -9,18 +9,29 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// The loop's write-ahead log. Jobs are added to its open batch on the loop. Batches are written and synced one after another on another
-/// thread. Each contains everything that arrived during the write of the one before.
+/// Connects the Raft loop to the write-ahead log. The loop adds each job to the open batch, and another thread writes and syncs one batch
+/// at a time. Jobs that arrive during a sync share the next one (group commit).
 /// </summary>
+/// <remarks>
+/// Invariants:
+/// 1. Jobs return to their groups in the order of their arrival.
+/// 2. A job that must be synced returns only when all records up to its own are durable. Only then does its group send its vote or
+///    acknowledgement.
+/// 3. The disk thread runs at most one task, a flush or a reclaim.
+/// 4. A crash after any record leaves a hard state that fits the entries before it (see <see cref="StateBeforeEntries"/>).
+/// </remarks>
 internal sealed class LogWriter : ILogWriter
 {
-    /// <summary>The number of ticks before the log tries again to remove data, after there was no disk space.</summary>
+    /// <summary>The pause in ticks after a reclaim that found no disk space, or after a loan of space that did not help.</summary>
     private const int PauseTicks = 200;
 
     /// <summary>The interval at which the disk space and the presence of the files are checked, in ticks.</summary>
     private const int LookTicks = 20;
 
-    /// <summary>Below this room, the disk is full, however much the current segment can still take. A filled disk keeps some blocks.</summary>
+    /// <summary>
+    /// Below this free space, the disk counts as full, however much the current segment can still take. It is not zero, because a full file
+    /// system still reports a few free blocks.
+    /// </summary>
     private const long FreeBytesMin = 1 << 20;
 
     private readonly WriteAheadLog _log;
@@ -28,33 +39,31 @@ internal sealed class LogWriter : ILogWriter
     private readonly ILogger _logger;
     private readonly DiskMonitor _disk;
     private readonly SegmentCompactor _compactor;
-    private readonly Action _flush;
-    private readonly Action _reclaim;
+    private readonly SnapshotSaver _saver;
+    private readonly Action _runFlush;
+    private readonly Action _runReclaim;
     private readonly Dictionary<GroupId, (long Written, long Grown)> _snapshotBytes = [];
-    private List<AppendJob> _waiting = [];
-    private List<AppendJob> _flushing = [];
-    private int _flushingBytes;
 
-    // Groups whose old snapshots can go after the next flush that starts, and how many of them after the current one.
-    private readonly Queue<GroupLog> _replaced = new();
-    private int _replacedFlushing;
-    private bool _isBusy;
-    private bool _isReclaiming;
-    private bool _isReclaimed;
-    private bool _isFileCheckDue;
-    private int _reclaimPause;
-    private int _loanPause;
+    // The batch that the loop is filling, and the one that the disk thread is writing. They swap when a flush begins.
+    // Invariant: the closed batch is empty unless a flush is running.
+    private Batch _open = new();
+    private Batch _closed = new();
 
-    // Bytes that were flushed since the last periodic check, and in the interval before.
-    private (long Current, long Last) _recentBytes;
+    private DiskTask _running;
+
+    // The outcome of the running task. The disk thread writes it, and the loop reads it in Flushed.
+    private bool _hasReclaimed;
+    private Exception? _failure;
+
     private uint _ticks;
     private uint _flushedAt;
-    private uint? _toldAt;
     private uint? _compactedAt;
+    private int _ticksUntilReclaim;
+    private int _ticksUntilLoan;
+    private bool _isFileCheckDue;
 
-    // The open batch must be written, although no job waits for it. A removal frees disk space only after it is on disk.
-    private bool _isFlushDue;
-    private Exception? _failure;
+    // Appended bytes that were flushed since the last periodic check, and in the interval before it.
+    private (long Current, long Last) _recentBytes;
 
     public LogWriter(WriteAheadLog log, ILogScheduler work, ILogger logger)
     {
@@ -63,7 +72,21 @@ internal sealed class LogWriter : ILogWriter
         _logger = logger;
         _disk = new DiskMonitor(logger);
         _compactor = new(log);
-        (_flush, _reclaim) = (RunFlush, RunReclaim);
+        _saver = new(log.Snapshots, work, logger);
+        _runFlush = RunFlush;
+        _runReclaim = RunReclaim;
+    }
+
+    /// <summary>What the disk thread is doing. <see cref="Start"/> begins a task, and <see cref="Flushed"/> ends it.</summary>
+    private enum DiskTask : byte
+    {
+        None,
+
+        /// <summary>It writes and syncs the closed batch.</summary>
+        Flush,
+
+        /// <summary>It saves the state of all groups, and deletes the segments that none of them needs.</summary>
+        Reclaim,
     }
 
     public SnapshotStore Snapshots => _log.Snapshots;
@@ -83,33 +106,23 @@ internal sealed class LogWriter : ILogWriter
     public void ExpectSnapshot(GroupId group, long writtenBytes, long grownBytes) => _snapshotBytes[group] = (writtenBytes, grownBytes);
 
     public bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) =>
-        _loanPause == 0 && _log.Room.CanAfford(_log.Group(group), grownBytes) && _log.Room.TryLend(writtenBytes);
+        _ticksUntilLoan == 0 && _log.Room.CanAfford(_log.Group(group), grownBytes) && _log.Room.TryLend(writtenBytes);
 
     public void ReturnRoom(bool hasHelped)
     {
         _log.Room.EndLoan();
-        _loanPause = hasHelped ? 0 : PauseTicks;
+        _ticksUntilLoan = hasHelped ? 0 : PauseTicks;
     }
 
     public void Append(AppendJob job)
     {
         var ready = job.Ready;
-        var state = job.Ready.HardState;
+        var state = ready.HardState;
         var group = _log.Group(job.Group.Id);
         if (!state.IsEmpty)
         {
-            // The entries may not fit in the same batch, and a crash may leave one batch without the next. So a new term must be written
-            // before them, and their commit index and that they restore lost ones after them.
-            var before = group.HardState;
-            var isReplacing = ready.Snapshot is not null || (ready.Entries.Span is [var first, ..] && first.Index <= state.Commit);
-            group.SetHardState(
-                state with
-                {
-                    Commit = isReplacing || state.Commit > group.StoredLast ? before.Commit : state.Commit,
-                    LostUpTo = state.LostUpTo == LogIndex.Zero ? before.LostUpTo : state.LostUpTo,
-                    LostIn = state.LostUpTo == LogIndex.Zero ? before.LostIn : state.LostIn,
-                }
-            );
+            Invariant.Check(ready.Entries.IsEmpty || ready.Entries.Span[^1].Term <= state.Term);
+            group.SetHardState(StateBeforeEntries(group, ready));
         }
 
         if (ready.Snapshot is { } snapshot)
@@ -120,32 +133,16 @@ internal sealed class LogWriter : ILogWriter
         group.Append(ready.Entries.Span);
         if (!state.IsEmpty && group.HardState != state)
         {
+            Invariant.Check(state.Commit <= group.StoredLast);
             group.SetHardState(state);
         }
 
-        _waiting.Add(job);
+        _open.Jobs.Add(job);
+        _open.MustSync |= ready.MustSync || ready.Snapshot is not null;
     }
 
-    public void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then)
-    {
-        try
-        {
-            // The loop owns the list of snapshots. Only the data is written elsewhere.
-            var writer = _log.Snapshots.Begin(group, metadata);
-            if (writer.Bytes > 0)
-            {
-                // It is a part of a leader's snapshot, whose encoding of the same state may differ.
-                writer.Discard();
-                writer = _log.Snapshots.Begin(group, metadata);
-            }
-
-            _work.Store(group, () => Store(writer, write, then));
-        }
-        catch (Exception failure) when (failure is IOException or LogException)
-        {
-            Fail(failure, then);
-        }
-    }
+    public void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then) =>
+        _saver.Save(group, metadata, write, then);
 
     public bool Offer(GroupId group, Snapshot stored, LogRetention keep)
     {
@@ -165,17 +162,19 @@ internal sealed class LogWriter : ILogWriter
         }
 
         _log.Snapshots.Prune(log);
-        _isFlushDue = true;
+        _open.IsFlushDue = true;
         return true;
     }
 
-    /// <summary>Replaces all that is stored of a group that does not run, except for its vote.</summary>
+    /// <summary>
+    /// Replaces the log and the snapshot of a stopped group. Its hard state stays, so that it cannot vote twice in a term.
+    /// </summary>
     public void Replace(GroupLog group, Snapshot stored)
     {
         group.Install(stored);
-        _replaced.Enqueue(group);
+        _open.Replaced.Add(group);
         _snapshotBytes.Remove(group.Id);
-        _isFlushDue = true;
+        _open.IsFlushDue = true;
     }
 
     public long BytesOf(GroupId group) => _log.Group(group).Bytes;
@@ -193,7 +192,7 @@ internal sealed class LogWriter : ILogWriter
 
     public void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load)
     {
-        // Opened here, because a newer one may replace it before the read starts.
+        // The snapshot is opened on the loop, because a newer one may replace it before the read starts.
         var opened = _log.Snapshots.Open(group, snapshot);
         _work.Store(group, () =>
         {
@@ -216,9 +215,10 @@ internal sealed class LogWriter : ILogWriter
 
     public void Tick()
     {
-        _reclaimPause = Math.Max(0, _reclaimPause - 1);
-        _loanPause = Math.Max(0, _loanPause - 1);
-        _disk.Tick(_isBusy);
+        _ticksUntilReclaim = Math.Max(0, _ticksUntilReclaim - 1);
+        _ticksUntilLoan = Math.Max(0, _ticksUntilLoan - 1);
+        _saver.Tick();
+        _disk.Tick(isWriting: _running != DiskTask.None);
         if (_log.Room.AwaitsSegment)
         {
             Look();
@@ -233,21 +233,24 @@ internal sealed class LogWriter : ILogWriter
         _compactor.Look(isShort: Space != LogSpace.Enough);
         _isFileCheckDue = true;
         _recentBytes = (0, _recentBytes.Current);
-        // After a crash, the commit index decides which voters this member knows, and which entries it defends.
-        _isFlushDue |= Space == LogSpace.Enough && _log.PendingBytes > 0;
+
+        // A commit index needs no sync for safety, but is flushed here at the latest. After a crash, it decides which configuration this
+        // member knows, and which of its entries count as committed.
+        _open.IsFlushDue |= Space == LogSpace.Enough && _log.PendingBytes > 0;
     }
 
     public bool Pump()
     {
         if (_log.IsDamaged)
         {
-            // The cores rely on entries that they had read before. After a restart, they know what is missing and ask their peers for it.
+            // A running core assumes that its entries stay readable. After a restart, it knows which are missing and asks its peers for
+            // them.
             throw new LogDamagedException(
                 "the log cannot read one of its entries; restart the node, and its peers will send the entry again"
             );
         }
 
-        if (_isBusy)
+        if (_running != DiskTask.None)
         {
             return false;
         }
@@ -263,42 +266,128 @@ internal sealed class LogWriter : ILogWriter
             Look();
         }
 
-        if (_reclaimPause == 0 && _log.Room.CanReclaim && _log.Room.BeginReclaim())
+        if (_ticksUntilReclaim == 0 && _log.Room.CanReclaim && _log.Room.BeginReclaim())
         {
-            Start(_reclaim);
+            Start(DiskTask.Reclaim);
             return false;
         }
 
-        // Each batch takes two sectors, however small it is. With one for each tick, the reserve lasts until there is room.
+        // On a full disk, there is one flush for each tick. A batch takes at least two sectors, so more would use up the last segment.
         if (_flushedAt == _ticks && (IsCramped || _log.Room.AwaitsSegment))
         {
             return false;
         }
 
-        var appended = _log.PendingBytes;
-        var isAnyUrgent = _log.Room.Recycle(Limits.LogMoveBytesMax) || _isFlushDue || TryMoveOldest();
-        foreach (var job in _waiting)
+        if (TryBeginFlush())
         {
-            isAnyUrgent |= job.Ready.MustSync || job.Ready.Snapshot is not null;
-        }
-
-        var bytes = _log.PendingBytes;
-        // A commit index alone is not worth a sync. It is written with the next batch, or after a second.
-        if (isAnyUrgent && _log.BeginFlush())
-        {
-            (_waiting, _flushing) = (_flushing, _waiting);
-            _flushingBytes = bytes;
-            _recentBytes.Current += appended;
-            _replacedFlushing = _replaced.Count;
-            _isFlushDue = false;
-            _flushedAt = _ticks;
-            Start(_flush);
             return false;
         }
 
-        return Finish(_waiting);
+        // These jobs need no sync, or their records are all durable already.
+        Invariant.Check(!_open.MustSync || _log.PendingBytes == 0);
+        return _open.ReturnJobs();
     }
 
+    public void Flushed()
+    {
+        var ended = _running;
+        Invariant.Check(ended != DiskTask.None);
+        _running = DiskTask.None;
+        _disk.Written();
+        if (_failure is not null)
+        {
+            throw _failure;
+        }
+
+        if (ended == DiskTask.Reclaim)
+        {
+            EndReclaim();
+        }
+        else
+        {
+            EndFlush();
+        }
+    }
+
+    /// <summary>The part of a Ready's hard state that is safe to store before its snapshot and entries. The rest follows them.</summary>
+    /// <remarks>
+    /// The records of one Ready can fall into two segments, and then a crash can keep the first and lose the second. Suppose node 2 has
+    /// entries 1 to 5 of term 1, and 3 is committed. The leader of term 2 replaces 4 and 5 by its own entries, and commits 5.
+    /// - The new term goes first. Otherwise node 2 could restart in term 1 with entries of term 2, a state that Raft's rules exclude. It
+    ///   would obey the deposed leader of term 1 again.
+    /// - The commit index goes last. Otherwise node 2 could restart with commit index 5 and the old entries 4 and 5, and apply them.
+    /// - A report of lost entries is cleared last. Otherwise a node that is getting them back could restart with neither the entries nor
+    ///   the report, and vote for a candidate that lacks them.
+    /// </remarks>
+    private static HardState StateBeforeEntries(GroupLog group, Ready ready)
+    {
+        var state = ready.HardState;
+        var before = group.HardState;
+        var isReplacing = ready.Snapshot is not null || (ready.Entries.Span is [var first, ..] && first.Index <= state.Commit);
+        return state with
+        {
+            Commit = isReplacing || state.Commit > group.StoredLast ? before.Commit : state.Commit,
+            LostUpTo = state.LostUpTo == LogIndex.Zero ? before.LostUpTo : state.LostUpTo,
+            LostIn = state.LostUpTo == LogIndex.Zero ? before.LostIn : state.LostIn,
+        };
+    }
+
+    /// <summary>Closes the open batch and starts its flush, if anything in it needs one. A new commit index alone does not.</summary>
+    private bool TryBeginFlush()
+    {
+        var appendedBytes = _log.PendingBytes;
+
+        // Recycle and TryMoveOldest copy old entries into the batch. Their segment is only freed once the copies are durable.
+        var isMaintenanceDue = _log.Room.Recycle(Limits.LogMoveBytesMax) || _open.IsFlushDue || TryMoveOldest();
+        var bytes = _log.PendingBytes;
+        if (!(isMaintenanceDue || _open.MustSync) || !_log.BeginFlush())
+        {
+            return false;
+        }
+
+        Invariant.Check(_closed.IsEmpty);
+        (_open, _closed) = (_closed, _open);
+        _closed.Bytes = bytes;
+        _closed.LastNumber = _log.OpenBatch - 1;
+        _recentBytes.Current += appendedBytes;
+        _flushedAt = _ticks;
+        Start(DiskTask.Flush);
+        return true;
+    }
+
+    private void EndFlush()
+    {
+        _log.EndFlush();
+        Invariant.Check(_log.DurableBatch == _closed.LastNumber);
+        foreach (var group in _closed.Replaced)
+        {
+            // A group that has voters again has returned to this node. The record that installs its newer snapshot may not be durable
+            // yet, so a restart could still need the older one.
+            if (group.ConfState.Voters.IsEmpty)
+            {
+                _log.Snapshots.Prune(group);
+            }
+        }
+
+        _closed.Replaced.Clear();
+        _closed.IsFlushDue = false;
+        _ = _closed.ReturnJobs();
+    }
+
+    private void EndReclaim()
+    {
+        _ticksUntilReclaim = _hasReclaimed ? 0 : PauseTicks;
+        _log.Room.EndReclaim(_hasReclaimed);
+        if (Space != LogSpace.Enough)
+        {
+            Look();
+        }
+    }
+
+    /// <summary>
+    /// Copies some entries out of a mostly unused oldest segment, so that it can be freed. Under bulk writes, that waits until the log is
+    /// oversized, because the copies would take bandwidth from the clients.
+    /// </summary>
     private bool TryMoveOldest()
     {
         if (!_log.Room.IsSparse)
@@ -312,6 +401,7 @@ internal sealed class LogWriter : ILogWriter
             && _log.Room.MoveOldest(Math.Clamp(_log.PendingBytes, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax));
     }
 
+    /// <summary>Checks the free disk space, and tells the log how much of it the next snapshots need.</summary>
     private void Look()
     {
         var largest = 0L;
@@ -326,123 +416,24 @@ internal sealed class LogWriter : ILogWriter
         _log.Room.SnapshotGrowthBytes = growth;
         _log.Room.Look();
 
-        // A young segment has room for hours of a quiet node. But no snapshot, blob or start fits on a disk without a free byte.
+        // The current segment can last a quiet node for hours. The disk still counts as full, because no snapshot or restart fits.
         _disk.Look(_log.Room is { Space: LogSpace.Enough, FreeBytes: < FreeBytesMin } ? LogSpace.Short : _log.Room.Space);
     }
 
-    public void Flushed()
+    private void Start(DiskTask task)
     {
-        _isBusy = false;
-        _disk.Written();
-        if (_failure is not null)
-        {
-            throw _failure;
-        }
-
-        if (_isReclaiming)
-        {
-            _isReclaiming = false;
-            _reclaimPause = _isReclaimed ? 0 : PauseTicks;
-            _log.Room.EndReclaim(_isReclaimed);
-            if (Space != LogSpace.Enough)
-            {
-                Look();
-            }
-
-            return;
-        }
-
-        _log.EndFlush();
-        for (; _replacedFlushing > 0; _replacedFlushing--)
-        {
-            // The group may have returned, with a snapshot whose use is not on disk yet.
-            if (_replaced.Dequeue() is { ConfState.Voters.IsEmpty: true } group)
-            {
-                _log.Snapshots.Prune(group);
-            }
-        }
-
-        _ = Finish(_flushing);
-    }
-
-    private void Start(Action work)
-    {
-        _isBusy = true;
-        _isReclaiming = ReferenceEquals(work, _reclaim);
-        _work.Flush(work);
-    }
-
-    private static bool Finish(List<AppendJob> jobs)
-    {
-        if (jobs.Count == 0)
-        {
-            return false;
-        }
-
-        foreach (var job in jobs)
-        {
-            job.Group.Appended(job);
-        }
-
-        jobs.Clear();
-        return true;
-    }
-
-    private Action Store(SnapshotWriter begun, Action<IBufferWriter<byte>> write, Action<Snapshot?> then)
-    {
-        try
-        {
-            using var writer = begun;
-            var output = new SnapshotOutput(writer);
-            write(output);
-            output.Flush();
-            var stored = writer.Complete();
-            return () => then(stored);
-        }
-        catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
-        {
-            // The log is complete without it.
-            return () => Fail(failure, then);
-        }
-    }
-
-    /// <summary>On a full disk, each group fails twice a second, so only some failures are logged.</summary>
-    private void Fail(Exception failure, Action<Snapshot?> then)
-    {
-        if (_toldAt is null || _ticks - _toldAt >= PauseTicks)
-        {
-            _toldAt = _ticks;
-            Log.SnapshotFailed(_logger, failure.Message);
-        }
-
-        if (failure is DiskFullException)
-        {
-            DeletePartial();
-        }
-
-        then(null);
-    }
-
-    /// <summary>A failed snapshot has taken the last free bytes.</summary>
-    private void DeletePartial()
-    {
-        try
-        {
-            _log.Snapshots.DeletePartial();
-        }
-        catch (IOException failure)
-        {
-            Log.NotReclaimed(_logger, failure.Message);
-        }
+        Invariant.Check(_running == DiskTask.None);
+        _running = task;
+        _work.Flush(task == DiskTask.Flush ? _runFlush : _runReclaim);
     }
 
     private void RunReclaim()
     {
         try
         {
-            _isReclaimed = false;
+            _hasReclaimed = false;
             _log.Room.RunReclaim();
-            _isReclaimed = true;
+            _hasReclaimed = true;
         }
         catch (DiskFullException failure)
         {
@@ -461,11 +452,54 @@ internal sealed class LogWriter : ILogWriter
         {
             _log.RunFlush();
             Metrics.SyncDuration.Record(Stopwatch.GetElapsedTime(started).TotalSeconds);
-            Metrics.LogWritten.Add(_flushingBytes);
+            Metrics.LogWritten.Add(_closed.Bytes);
         }
         catch (LogException failure)
         {
             _failure = failure;
+        }
+    }
+
+    /// <summary>What waits for the records that one flush makes durable.</summary>
+    private sealed class Batch
+    {
+        public List<AppendJob> Jobs { get; } = [];
+
+        /// <summary>The stopped groups whose old snapshots can be deleted once the batch is durable.</summary>
+        public List<GroupLog> Replaced { get; } = [];
+
+        /// <summary>Whether one of the jobs has entries, a snapshot, or a change of the hard state other than its commit index.</summary>
+        public bool MustSync { get; set; }
+
+        /// <summary>
+        /// Whether it must be flushed although no job waits for that. A compaction frees disk space only once it is durable.
+        /// </summary>
+        public bool IsFlushDue { get; set; }
+
+        /// <summary>The size of its records, for metrics. Set when it is closed.</summary>
+        public int Bytes { get; set; }
+
+        /// <summary>The number that the log must report as durable after the flush. Set when it is closed.</summary>
+        public ulong LastNumber { get; set; }
+
+        public bool IsEmpty => Jobs.Count == 0 && Replaced.Count == 0 && !MustSync && !IsFlushDue;
+
+        /// <summary>Gives the jobs back to their groups. Returns whether there were any.</summary>
+        public bool ReturnJobs()
+        {
+            if (Jobs.Count == 0)
+            {
+                return false;
+            }
+
+            foreach (var job in Jobs)
+            {
+                job.Group.Appended(job);
+            }
+
+            Jobs.Clear();
+            MustSync = false;
+            return true;
         }
     }
 }
