@@ -45,7 +45,7 @@ internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, 
     /// <summary>Tells another node the <see cref="FoundingState"/> of this one. Safe for concurrent use.</summary>
     public void Answer(Protocol.Wire.Consensus.FoundingResults.Builder wire)
     {
-        // Read first, because a founder drops its ballot once it has the cluster.
+        // Read the ballot before HasCluster, because a founder drops its ballot once it has the cluster.
         var progress = _progress;
         wire.Ballot = progress.Ballot;
         wire.Vote = progress.Vote;

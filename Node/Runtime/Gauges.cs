@@ -102,7 +102,10 @@ internal static class Gauges
             || condition is { Kind: ConditionKind.DigestMismatch, Subject.Group.Value: 1, Replica.Value: > 0 }
         );
 
-    /// <summary>A series that has appeared once returns to zero, because some exporters repeat the last value of one that vanishes.</summary>
+    /// <summary>
+    /// Counts the conditions by kind and severity. A series that has appeared once is then reported as zero, because some exporters
+    /// repeat the last value of a series that vanishes.
+    /// </summary>
     private static IEnumerable<Measurement<long>> CountConditions(NodeReadings node)
     {
         var counts = node.Health().Conditions.CountBy(static one => (one.Kind, one.Severity)).ToDictionary();

@@ -122,7 +122,7 @@ internal sealed class GroupUpkeep
         }
         catch (OperationCanceledException) when (leading.IsCancellationRequested)
         {
-            // The next leader continues.
+            // This node has lost the leadership. The next leader continues the split.
         }
 
         return plan is not null;

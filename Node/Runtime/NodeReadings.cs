@@ -50,7 +50,7 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
             yield return ("node", (long)(own.End - Now).TotalSeconds);
         }
 
-        // Some exporters repeat the last value of a series that vanishes, so an alert would outlive the last client.
+        // Keep the series after the last client is gone. Some exporters repeat the last value of a vanished series, so an alert would stay.
         var first = census.Clients.Min(static one => (DateTimeOffset?)one.End);
         _hasSeenClients |= first is not null;
         if (_hasSeenClients)

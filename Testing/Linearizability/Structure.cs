@@ -137,8 +137,9 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
         left.GetType() == right.GetType() && shape.ValuesOf(left).SequenceEqual(shape.ValuesOf(right), this);
 
     /// <summary>
-    /// What a subclass adds to a collection is state. The fields of another collection may also be the layout of its items, as in a ring
-    /// buffer, so a difference in them decides nothing.
+    /// Compares the fields of two collections beyond their items. The fields that a subclass adds to a library collection are
+    /// state. In any other collection they may be only the layout of the items, as in a ring buffer, so a difference proves
+    /// nothing.
     /// </summary>
     private bool HaveSameExtras(object left, Shape shape, object right, Shape other)
     {

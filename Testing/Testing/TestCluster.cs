@@ -162,7 +162,7 @@ public sealed class TestCluster : IAsyncDisposable
         var leader = await GetLeaderAsync(cancellationToken).ConfigureAwait(false);
         var clocks = await Task.WhenAll(Running.Select(static node => RaiseClockAsync(node, 0))).ConfigureAwait(false);
         var later = clocks.Max() + (ulong)Math.Ceiling(time.TotalMilliseconds);
-        // All nodes, because another one may lead by the time of the command that replicates the clock.
+        // Raise the clock on all nodes, because another one may be the leader when the command replicates the clock.
         await Task.WhenAll(Running.Select(node => RaiseClockAsync(node, later))).ConfigureAwait(false);
         foreach (var group in Running.SelectMany(static node => node.Groups).Select(static group => group.Group).ToHashSet())
         {
@@ -233,7 +233,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     private async Task FormAsync(int count, Func<WetwareOptions, int, WetwareOptions> configure, CancellationToken cancellationToken)
     {
-        // Ports are reused, so only a name of its own keeps the clusters of parallel tests apart.
+        // Ports are reused, so only a unique namespace keeps the clusters of parallel tests apart.
         var common = WetwareOptions.Default with
         {
             Namespace = $"test-{Guid.NewGuid():N}",

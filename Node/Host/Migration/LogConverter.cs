@@ -70,7 +70,8 @@ internal sealed class LogConverter
 
     private void WriteSnapshot(SnapshotMetadata start, List<MemberInfo> members, bool isAlone)
     {
-        // Format 2 had no history. Members must choose the same one, and only their namespace is certain to be equal.
+        // Format 2 had no history id. All members must choose the same one, so derive it from the only value they surely share, the
+        // namespace.
         var directory = isAlone ? MemberDirectory.Found(members[0]) : new MemberDirectory { Histories = [_old.Identity.Cluster | 1] };
         members.ForEach(directory.Set);
         using var empty = new QueueMachine();

@@ -73,7 +73,7 @@ internal sealed class CrawlBook(CrawlStore store)
 
     public async Task<CrawlStatus> StatusAsync(ulong id, uint hostsMax, bool isLinear)
     {
-        // The counts must not be older than the state.
+        // Read the state before the counts, so that the counts are not older than the state.
         var (status, _) = await FindAsync(id, isLinear).ConfigureAwait(false);
         var hosts = (int)Math.Min(hostsMax, QueueLimits.LaneAnswerCountMax);
         if (await CountAsync(status, hosts).ConfigureAwait(false) is { } counted)
@@ -118,7 +118,7 @@ internal sealed class CrawlBook(CrawlStore store)
         await foreach (var key in store.ListAsync(CrawlNames.Statuses, isLinear: true).ConfigureAwait(false))
         {
             var status = CrawlStatusCodec.Decode(key.Value) with { Hosts = [] };
-            // The waits for other groups overlap.
+            // Count partitioned crawls concurrently, so that their waits for other groups overlap.
             crawls.Add(
                 status.Partitions > 1
                     ? CountAvailableAsync(status)

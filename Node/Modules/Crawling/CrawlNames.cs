@@ -10,7 +10,9 @@ internal static class CrawlNames
     /// <summary>The key with the number of the latest crawl.</summary>
     public const string Last = "ww/crawls/last";
 
-    /// <summary>The start of the keys with the state of each crawl, and its final counts. <see cref="CommandEffects"/> knows it.</summary>
+    /// <summary>
+    /// The start of the keys with the state of each crawl, and its final counts. <see cref="CommandEffects"/> repeats this prefix.
+    /// </summary>
     public const string Statuses = "ww/crawls/status/";
 
     /// <summary>The start of the keys that mark the crawls whose frontier and keys are not removed yet.</summary>

@@ -10,7 +10,7 @@ internal static class MemberDisplay
     /// <exception cref="WetwareException">No member matches, or more than one.</exception>
     public static MemberStatus Find(IReadOnlyList<MemberStatus> members, string text)
     {
-        // 'ww ls' prints a slash before a name. An empty start would match the only member.
+        // Accept the slash that 'ww ls' prints before a name. A lone slash stays, or the empty prefix would match the only member.
         var start = text is ['/', _, ..] ? text[1..] : text;
         var found = members
             .Where(member =>

@@ -107,7 +107,7 @@ internal sealed class AdmissionWatch(
         var ended = admission.RenewRights();
         if (ended.Count > 0)
         {
-            // Connections end first: clients then log in again instead of failing.
+            // Close the connections before ending the rights, so that clients log in again instead of failing.
             close(new RightsChange([.. ended.Select(static one => one.Rights.Account)]));
             foreach (var (rights, reason) in ended)
             {

@@ -205,7 +205,7 @@ internal sealed class ClusterAdmission : IAdmission
         }
         else if (MembershipCertificate.TryOpen(certificate, _ns, issuer, out var opened) && opened.Peer == peer)
         {
-            // An older record may still arrive, and a peer may not know of its renewal.
+            // Keep the better certificate: an older record may still arrive, and a peer may not know of its renewal.
             _shown.AddOrUpdate(peer, opened, (_, best) => Outranks(best, opened) ? best : opened);
         }
     }

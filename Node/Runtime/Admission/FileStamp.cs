@@ -13,7 +13,7 @@ internal readonly record struct FileStamp(DateTime Written, long Length)
 
         try
         {
-            // By its path, the time would be that of the link.
+            // Use a handle: by its path, the time would be that of a symbolic link, not of its target.
             using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
             return new(File.GetLastWriteTimeUtc(file), RandomAccess.GetLength(file));
         }

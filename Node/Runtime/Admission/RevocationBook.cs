@@ -42,7 +42,7 @@ internal sealed class RevocationBook(
         var enqueue = QueueOperation.Enqueue(made.Queue, Encoding.UTF8.GetBytes(statement.Key), statement.Bytes);
         Require((await commands.ExecuteAsync(QueueCommand.Transact(enqueue), cancellationToken).ConfigureAwait(false)).Status);
 
-        // The key may have been replaced meanwhile.
+        // Check again after storing: the signing key may have been replaced meanwhile.
         await ReadAsync(isLinear: true).ConfigureAwait(false);
         authorities.Check(statement.Bytes.Span);
     }

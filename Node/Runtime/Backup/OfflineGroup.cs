@@ -115,7 +115,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
             }
             catch (IOException)
             {
-                // The entry has changed a part of the state, so the next attempt needs a new one.
+                // The failed entry has partly changed the state, so the next attempt must load it again.
                 var canSkip = stuck == LogIndex.Zero && group.Machine.Current.Repair.LacksBlock;
                 stuck = group.Last.Next;
                 group.Dispose();

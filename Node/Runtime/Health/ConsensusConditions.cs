@@ -69,7 +69,9 @@ internal sealed class ConsensusConditions(
             )
         : null;
 
-    /// <summary>Only the most specific explanation is given, because their remedies contradict each other.</summary>
+    /// <summary>
+    /// The condition of this node's membership. Only the most specific one is reported, because their remedies contradict each other.
+    /// </summary>
     private HealthCondition? ReadMembership()
     {
         if (first.Refusal is not null || loop.Failure is not null)

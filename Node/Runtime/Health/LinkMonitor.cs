@@ -113,7 +113,7 @@ internal sealed class LinkMonitor(
                 await Task.Delay(s_pause, pool.Time, stop).ConfigureAwait(false);
             } while ((await Task.WhenAll(Suspects().Select(ProbeAsync)).ConfigureAwait(false)).Length > 0);
 
-            // The next outage may have another cause.
+            // Forget the results: the next outage may have another cause.
             lock (_gate)
             {
                 _found.Clear();

@@ -93,7 +93,7 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
             return fault;
         }
 
-        // The link may have been down a moment ago, and TCP waits long before it sends again. So only a new connection counts.
+        // Start a second check on a new connection. The link may have been down a moment ago, and TCP waits long before it retransmits.
         var elapsed = pool.Time.GetElapsedTime(started);
         var second = new FullCheck(pool, member, peer, address, limit);
         var ended = await Task.WhenAny(first.Result, second.Result).ConfigureAwait(false);

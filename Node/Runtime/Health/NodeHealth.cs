@@ -45,7 +45,7 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     /// <param name="all">Whether to list more than the first group.</param>
     public GroupStatus[] Survey(bool all)
     {
-        // The status is read first. So a replica that is reported as ready has its machine's conditions from no earlier moment.
+        // Read the status before the conditions, so that a replica that is reported as ready never comes with older conditions.
         var groups = consensus.Groups.Take(all ? int.MaxValue : 1).Select(static group => (Group: group, group.Status)).ToArray();
         var first = groups[0].Group;
         var conditions = Read();

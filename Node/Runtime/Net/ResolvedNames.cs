@@ -31,7 +31,7 @@ internal sealed class ResolvedNames(NodeNetwork network, TimeProvider clock)
             _answers.Clear();
         }
 
-        // Further callers see that the request is in progress.
+        // Store the entry first, so that further callers do not start another lookup.
         _answers[name] = new Answer(answer?.EndPoint, clock.GetTimestamp());
         _ = AskAsync(name);
         return answer?.EndPoint;

@@ -20,7 +20,7 @@ internal sealed class FolderHistory
     private FolderHistory(string folder)
     {
         _folder = folder;
-        // An operator may have created empty folders, as mount points.
+        // Only folders with files count: an operator may have created empty ones as mount points.
         HasHeldLog =
             !File.Exists(Marker)
             && (
@@ -73,7 +73,7 @@ internal sealed class FolderHistory
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The next start can still join the cluster to which this one has given way.
+            // Ignore the failure. The next start can still join the cluster to which this one has given way.
         }
     }
 

@@ -23,7 +23,9 @@ internal sealed class Schedule
     /// <summary>For each operation with a return: its position, its call, whether it only reads, and its slot.</summary>
     public ScheduledCall[] Returned { get; private set; } = [];
 
-    /// <summary>The same for open operations. Here, the slot is the previous open operation with the same call; or -1.</summary>
+    /// <summary>
+    /// The operations with an unknown outcome ("open"). Their slot holds the previous open operation with the same call, or -1.
+    /// </summary>
     public ScheduledCall[] Open { get; private set; } = [];
 
     /// <summary>The number of open operations that were invoked before return p or at the same time.</summary>

@@ -5,7 +5,7 @@ namespace Wetware.Linearizability.Engine;
 /// <summary>Caches the next state for each state and call: an open-addressing table from (state, call) to a state or to Illegal.</summary>
 internal sealed class StepTable
 {
-    /// <summary>The result for an unknown pair.</summary>
+    /// <summary>The result for a pair of state and call that is not cached yet.</summary>
     public const int Unknown = -2;
 
     /// <summary>The result for a call whose answer is wrong in the state.</summary>

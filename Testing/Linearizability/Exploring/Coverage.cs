@@ -11,7 +11,9 @@ namespace Wetware.Linearizability.Exploring;
 /// <param name="test">The function that the user has written.</param>
 internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo test) : IRunObserver
 {
-    /// <summary>The runs that must set a timer before it fails the test by never firing. In fewer, that may be chance.</summary>
+    /// <summary>
+    /// A timer that never fires fails the test only if at least this many runs have set it. In fewer runs, that may be chance.
+    /// </summary>
     private const int TimerRunsMin = 400;
 
     private readonly string _test = Site.FunctionName(test.DeclaringType?.FullName ?? "", test.Name);
@@ -39,7 +41,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo t
                 .ThenBy(static gap => gap.Name, StringComparer.Ordinal)
         );
 
-    /// <summary>The place of a timer whose work no run has reached; null for none.</summary>
+    /// <summary>The source location of a timer that many runs have set and none has fired; null if there is none.</summary>
     public string? StarvedTimer =>
         _timerRuns.Where(one => one.Value >= TimerRunsMin && !_hasFired[one.Key]).Select(one => PlaceOf(one.Key)).FirstOrDefault();
 

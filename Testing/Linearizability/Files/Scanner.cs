@@ -53,7 +53,9 @@ internal sealed class Scanner(TextReader text, int firstLine = 1, int bufferChar
         return next;
     }
 
-    /// <summary>Skips white space, and starts the count for the limit again. Returns false at the end.</summary>
+    /// <summary>
+    /// Skips white space, and resets the character count that limits the size of an event. Returns false at the end of the text.
+    /// </summary>
     public bool BeginEvent()
     {
         for (_eventChars = 0; Peek() is var next and not End && (char.IsWhiteSpace((char)next) || next == '\ufeff'); _eventChars = 0)

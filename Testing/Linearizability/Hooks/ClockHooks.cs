@@ -89,7 +89,7 @@ internal static class ClockHooks
     [Replaces]
     public static long ElapsedMilliseconds(Stopwatch watch) => (long)Elapsed(watch).TotalMilliseconds;
 
-    /// <summary>As if the computer had started a day before the run, so that a timestamp of zero is long ago.</summary>
+    /// <summary>The virtual uptime. It starts at one day, so that a timestamp of zero is long ago.</summary>
     private static TimeSpan? Uptime()
     {
         VirtualHost.Current?.ReadClock();

@@ -15,7 +15,9 @@ internal class ComponentTimer : Component, ISupportInitialize
     private bool _isDisposed;
     private ITimer? _timer;
 
-    /// <summary>Differs for each start. A tick that was queued before a stop does nothing.</summary>
+    /// <summary>
+    /// A token that identifies the current start of the timer. A tick that was queued before a stop has an old one, and does nothing.
+    /// </summary>
     private object? _start;
 
     public ComponentTimer() { }

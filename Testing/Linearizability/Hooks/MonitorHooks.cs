@@ -5,8 +5,8 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Locks with one owner. A thread waits in the scheduler until no other holds the lock, and then takes the real one, which so keeps its own
-/// rules and errors.
+/// Hooks for mutually exclusive locks. A thread waits in the scheduler until no other thread holds the lock. It then takes the real
+/// lock, so the real rules and errors still apply.
 /// </summary>
 internal static class MonitorHooks
 {

@@ -2,7 +2,10 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>The thread pool would wait on a real thread. A controlled one waits instead, and the real registration only stands for it.</summary>
+/// <summary>
+/// Hooks for registered waits. The thread pool would wait on a real thread, so a controlled thread waits instead. The real
+/// registration is only a placeholder.
+/// </summary>
 internal static class RegisteredWaitHooks
 {
     [Replaces(typeof(ThreadPool))]

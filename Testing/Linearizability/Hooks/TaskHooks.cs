@@ -21,7 +21,10 @@ internal static class TaskHooks
     [Replaces]
     public static void RunSynchronously(Task task) => RunSynchronously(task, TaskScheduler.Current);
 
-    /// <summary>The original would wait in the core library for the task's children, or for a scheduler that does not run it inline.</summary>
+    /// <summary>
+    /// Runs a task inline. The real method could block where the scheduler cannot see it: on the task's children, or on a task
+    /// scheduler that does not run it inline.
+    /// </summary>
     [Replaces]
     public static void RunSynchronously(Task task, TaskScheduler scheduler)
     {
@@ -47,7 +50,7 @@ internal static class TaskHooks
     public static bool Wait(Task task, WaitLimit limit) =>
         Ends(task, limit, () => task.IsCompleted) && task.Wait((int)limit.Time.TotalMilliseconds, limit.Token);
 
-    /// <summary>Only this overload looks at the token before it looks at the task.</summary>
+    /// <summary>Like the real overload, and unlike the others, this checks the token before the task.</summary>
     [Replaces]
     public static bool Wait(Task task, TimeSpan timeout, CancellationToken token)
     {
@@ -108,7 +111,7 @@ internal static class TaskHooks
     public static T GetResult<T>(ref ConfiguredValueTaskAwaitable<T>.ConfiguredValueTaskAwaiter awaiter) =>
         (awaiter.IsCompleted ? awaiter : Notified(awaiter)).GetResult();
 
-    /// <summary>The exception of an <c>async void</c> method would end the process.</summary>
+    /// <summary>Fails the run with the exception of an <c>async void</c> method, which would otherwise end the process.</summary>
     [Replaces]
     public static void SetException(ref AsyncVoidMethodBuilder builder, Exception failure)
     {

@@ -216,6 +216,8 @@ internal static class ThreadHooks
 
     private static ControlledThread? Started(Thread thread) => Attached(thread) as ControlledThread;
 
-    /// <summary>See <see cref="PoolCapture"/>.</summary>
+    /// <summary>
+    /// Whether to use the local work queue. A controlled thread always does, so that <see cref="PoolCapture"/> catches the item.
+    /// </summary>
     private static bool IsLocal(bool preferLocal) => preferLocal || ControlledThread.Current is not null;
 }

@@ -3,7 +3,10 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>A <see cref="Timer"/> is never armed. It stands for a timer of the scheduler, and knows whether that is disposed.</summary>
+/// <summary>
+/// Hooks for timers. The real <see cref="Timer"/> is never armed: it stands for a timer of the scheduler, and tracks whether that
+/// is disposed.
+/// </summary>
 internal static class TimerHooks
 {
     [Replaces(typeof(PeriodicTimer))]
@@ -80,7 +83,7 @@ internal static class TimerHooks
         timer.Dispose();
     }
 
-    /// <summary>The real timer sets the handle, once the callbacks that are under way have returned.</summary>
+    /// <summary>Like the real timer, sets the handle once the running callbacks have returned.</summary>
     [Replaces]
     public static bool Dispose(Timer timer, WaitHandle done)
     {

@@ -134,7 +134,7 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
 
         bool Fails(Operation<QueueCall<T>, object?>[] part) => Check(part, [], Budget.Unlimited) == Verdict.NotLinearizable;
 
-        // Each value that stays in the queue can use one open dequeue, and the earliest are the best.
+        // Keep one open dequeue for each value that no known dequeue takes. The earliest ones are the best choice.
         int[] All(int[][] some) =>
             [
                 .. some.SelectMany(static unit => unit),

@@ -76,7 +76,7 @@ internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, Regi
             return;
         }
 
-        // A refused swap observes that the value is another one, but not which.
+        // A failed compare-and-swap shows that the value differs from the expected one, but not what it is.
         var hasRefusals = all.Any(at => views[at].Verb == Verb.CompareAndSwap && history[at] is { IsKnown: true, Output: not true });
         var observed = new HashSet<object?>(new Structure());
         foreach (var (number, value) in seen.Index())
@@ -113,7 +113,7 @@ internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, Regi
         }
     }
 
-    /// <summary>A set equals a list of its items, but has another hash, so a table would miss it.</summary>
+    /// <summary>Whether a value can be looked up by its hash. A set cannot: it equals a list of its items, but has another hash.</summary>
     private static bool IsHashable(object? value) =>
         value is (not System.Collections.IEnumerable) or string or Array or System.Collections.IList or System.Collections.IDictionary;
 

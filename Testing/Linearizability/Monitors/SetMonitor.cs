@@ -25,7 +25,7 @@ internal sealed class SetMonitor<T>(ImmutableHashSet<T> initial, bool readsAll) 
         return readsAll && initial.IsEmpty ? CheckGrowth(history, order, budget) : null;
     }
 
-    /// <summary>An unknown add is of no use if no call has found its element.</summary>
+    /// <summary>Prunes each add with an unknown outcome whose element appears in no known call, because no order needs it.</summary>
     public void Prune(Operation<SetCall<T>, object?>[] history, int[] calls, Budget budget)
     {
         var found = new HashSet<T>(initial.KeyComparer);

@@ -158,7 +158,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             return new(name.EndsWith("ReadLock", StringComparison.Ordinal) ? Use.Acquire : Use.Synchronize, [], "");
         }
 
-        // An object of the user has state that no probe sees only if it derives from a concrete class, such as a dictionary.
+        // Find the library base class. A user's object has state that no probe sees only if it derives from one, such as a dictionary.
         var library = type;
         for (; IsOwn(library.Assembly); library = library.BaseType!)
         {
@@ -199,7 +199,10 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         };
     }
 
-    /// <summary>A collection whose hooks take a lock, such as <c>InsertItem</c>, is judged by their calls of the base class.</summary>
+    /// <summary>
+    /// Whether a class overrides a member. An override of <c>InsertItem</c> counts for all changes of a collection: it may take a
+    /// lock, so only its calls of the base class are checked.
+    /// </summary>
     private static bool Overrides(Type level, string member) =>
         Array.Exists(level.GetMethods(Declared), method =>
             method.IsVirtual
@@ -209,7 +212,10 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             )
         );
 
-    /// <summary>A generated proxy, such as a mock, passes its calls on to rewritten code. Of other types, nothing is known.</summary>
+    /// <summary>
+    /// The effect of a call on a type that is neither rewritten nor of the base library. A generated proxy, such as a mock, passes
+    /// its calls on to rewritten code. For other types, a conflict is reported as a gap.
+    /// </summary>
     private static Effect DescribeForeign(Type type, string member) =>
         type.Assembly.IsDynamic ? new(Use.Unwatched, [], "")
         : type.IsValueType || ThreadSafety.IsSafe(type) ? Effect.Nothing

@@ -44,7 +44,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     {
         _filter = (_random.Chance(0.5) ? OnlyOwn : 0) | (_random.Chance(0.75) ? OnlyFresh : 0);
 
-        // The longer a run is, the less likely a stop at any access is to matter.
+        // In a long run, a stop at a plain access rarely matters, so more schedules stop only at synchronization.
         _filter |=
             _steps[_filter | OnlySynchronization] > 0 && _random.Chance(_steps[0] > LongRunSteps ? 0.75 : 0.25) ? OnlySynchronization : 0;
         var steps = Math.Min(_steps[_filter], 8 * _steps[_filter | OnlyFresh]);
@@ -112,7 +112,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
             : _random.Between(1, 3);
         var isStalled = _jumps is > 3 and < StallJumps;
 
-        // A timer does most harm while a thread is stopped in the middle of a call.
+        // Jump more often while a thread is held in the middle of a call, where a timer is most likely to expose a bug.
         var jumps =
             _jumps > 0
             && _random.Chance(

@@ -27,7 +27,7 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
 
     public int NextSeed() => (int)(_random.Next() >> 33);
 
-    /// <summary>Each look at the clock moves it, by more and more, so that a loop that waits for a time ends.</summary>
+    /// <summary>Reads the clock and advances it by a growing amount, so that a loop that waits for a time ends.</summary>
     public DateTime ReadClock()
     {
         Elapsed += TimeSpan.FromTicks(1 + (_reads++ / 8));

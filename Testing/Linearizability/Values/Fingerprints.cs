@@ -108,7 +108,7 @@ internal sealed class Fingerprints
             return shape.ValuesOf(value);
         }
 
-        // A collection creates its views, such as Keys, when they are first read.
+        // Skip a collection's cached views, such as Keys: they are created by the first read, which is no change.
         return isOpaque
             ? []
             : shape

@@ -273,7 +273,7 @@ internal sealed class Shape
             _ => null,
         };
 
-        // A member of the collection's own type, such as the tail of a list, repeats its items.
+        // Skip a member of the collection's own type, such as the tail of a list: it only repeats the items.
         return type is { IsByRefLike: false }
             && type != member.DeclaringType
             && member.Name is not ("SyncRoot" or "Capacity")

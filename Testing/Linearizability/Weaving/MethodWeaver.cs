@@ -33,7 +33,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         method.CustomDebugInformations.Clear();
         method.DebugInformation.CustomDebugInformations.Clear();
 
-        // This compiles fastest, and keeps each frame and line in a stack.
+        // Unoptimized code compiles fastest, and keeps every frame and line in stack traces.
         method.NoInlining = method.NoOptimization = true;
         method.AggressiveInlining = method.AggressiveOptimization = false;
         body.SimplifyMacros();

@@ -98,7 +98,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
                 .Where(static field => !field.IsInitOnly && !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute)))
         )
         {
-            // An object of the base library, such as a lock or a random generator, would be shared instead of copied.
+            // Do not take over an object of the base library, such as a lock or a random generator: it would be shared, not copied.
             var own = type.GetField(field.Name, StaticSnapshot.Statics)!;
             var isCopied =
                 original.Assembly == sandbox._entry
@@ -119,8 +119,8 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     public bool IsUsers(Assembly copy) => _woven.TryGetValue(copy, out var woven) && (woven.Original == _entry || woven.Image.IsUsers);
 
     /// <summary>
-    /// Whether it is a package that generates code, or that such a package uses. Its static fields are caches of what the runtime cannot
-    /// forget: with an empty cache, a library of proxies would define the same type again, and throw.
+    /// Whether an assembly's static fields are never reset: it generates code, or a package that does uses it. Such fields cache
+    /// what the runtime cannot unload. With an empty cache, a proxy library would define the same type again, and throw.
     /// </summary>
     public bool KeepsStatics(Assembly copy) =>
         _woven.TryGetValue(copy, out var woven)

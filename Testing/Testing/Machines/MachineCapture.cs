@@ -51,10 +51,10 @@ internal sealed class MachineCapture : IStateCapture
 
     public void Dispose()
     {
-        // It holds only managed memory.
+        // Nothing to release: the capture holds only managed memory.
     }
 
-    // The simulated node would take an IOException for a fault of its disk.
+    // Wraps the machine's exceptions, because the simulated node would take an IOException for a fault of its disk.
     private static T Guard<T>(Func<T> save)
     {
         try

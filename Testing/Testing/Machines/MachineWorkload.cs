@@ -95,7 +95,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
         }
         else if (status == MachineStatus.SessionUnknown)
         {
-            // An earlier attempt may have taken effect before the session expired.
+            // The session has expired. Leave the outcome unknown, because an earlier attempt may have taken effect.
             request.Client!.Session = 0;
         }
         else if (status != MachineStatus.TooLarge)

@@ -17,7 +17,7 @@ internal sealed class OtherProcess(MachineRegistration registration, int hashSee
         VirtualHost.Current = new(now, seed: 0, hashSeed);
         try
         {
-            // Instances cross the border as they are, so the contracts must be the same types on both sides.
+            // Share Wetware's assemblies with the sandbox. Machine instances leave it uncopied, so their interfaces must be the same types.
             var ours = typeof(OtherProcess).Assembly;
             _sandbox ??= new(
                 registration.Create.Method.Module.Assembly,

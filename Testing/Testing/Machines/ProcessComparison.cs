@@ -21,7 +21,9 @@ internal sealed class ProcessComparison(MachineRegistration registration) : IDis
         new(2226, 12, 30, 22, 58, 7, DateTimeKind.Utc),
     ];
 
-    /// <summary>The second inverts each bit of the first one's hashes, and the third makes other hashes collide.</summary>
+    /// <summary>
+    /// The hash seeds of the copies. The second inverts each bit of the first seed's hashes, and the third gives other collisions.
+    /// </summary>
     private static readonly int[] s_hashSeeds = [0, -1, 1];
 
     /// <summary>

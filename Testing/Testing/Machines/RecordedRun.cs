@@ -63,7 +63,7 @@ internal sealed record RecordedRun(RecordedRun.Query[] Queries, RecordedRun.Step
         }
     }
 
-    /// <summary>The step after which a snapshot shows most of the format.</summary>
+    /// <summary>The step after which the state is largest, so that its snapshot covers most of the format.</summary>
     private static int FindLargestState(Journal journal)
     {
         var core = new MachineCore(journal.Registration);

@@ -65,7 +65,7 @@ internal sealed record Scenario<TInput>(ulong Seed, ConcurrentProgram<TInput> Pr
 
         foreach (var program in Program.Shrink(simpler).Where(static program => program.Count > 0))
         {
-            // The removed calls may have been before the faults, or after them.
+            // The removed calls may have been before the faults or after them, so try the faults both in place and shifted.
             foreach (var shift in Faults.Length == 0 ? [0] : new[] { 0, Program.Count - program.Count }.Distinct())
             {
                 var faults = Faults.Select(fault => fault with { AfterCalls = Math.Clamp(fault.AfterCalls - shift, 1, program.Count) });

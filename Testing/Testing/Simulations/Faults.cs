@@ -9,7 +9,9 @@ namespace Wetware.Testing.Simulations;
 /// <summary>Causes the faults of a simulated cluster, and repairs them.</summary>
 internal sealed class Faults(Simulation world)
 {
-    /// <summary>Targeted faults between two random ones. Each causes further steps, so they would never end without a limit.</summary>
+    /// <summary>
+    /// The most targeted faults between two random ones. Each causes further steps to target, so without a limit they would never end.
+    /// </summary>
     private const int TargetedMax = 3;
 
     private readonly MemberFaults _members = new(world);

@@ -24,7 +24,7 @@ internal sealed class RecoveryOracle : RuleOracle
 
     public RecoveryOracle(Simulation world)
     {
-        // A copy, which leaves the numbers of the run alone.
+        // Copy the generator, so that this oracle does not change the random numbers of the run.
         _random = world.Agenda.Random;
         (_world, _random, _copies) = (world, _random.Fork(), new (SimulatedDisk?, int)[world.Nodes.Length]);
         foreach (var node in world.Nodes)

@@ -137,7 +137,7 @@ internal sealed class RecoveryTrial(SimulatedDisk disk, LogOptions options, SimM
         }
         catch (LogFormatException)
         {
-            // A log that refuses to open breaks no promise.
+            // A log that refuses to open has reported the damage, which is allowed.
         }
     }
 }

@@ -94,7 +94,7 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
         IsIdle = false;
         if (_request.IsQuery && world.Agenda.Random.Chance(0.5))
         {
-            // All members answer reads. A new leader is the most likely to answer wrongly.
+            // Send half of the reads to a random member. All members answer reads, and a new leader is the most likely to answer wrongly.
             _guess = (int)world.Agenda.Random.Below((ulong)world.Nodes.Length);
         }
 

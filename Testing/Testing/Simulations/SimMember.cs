@@ -122,8 +122,8 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         );
 
     /// <summary>
-    /// Before a node stops because of a failed read, it reports the entry as unknown. Until its peers have sent the entries again, it does
-    /// not vote or acknowledge.
+    /// Whether the log reports an entry as unreadable, as it does before a node stops because of a failed read. Until its peers
+    /// have sent the entries again, the member does not vote or acknowledge.
     /// </summary>
     public bool IsReportedUnknown(LogIndex index) => Stored.HasUnknown && index > Stored.LastIndex;
 

@@ -115,7 +115,7 @@ internal sealed class SimNetwork(Simulation world)
         var (to, sent) = (world.Nodes[message.To.Value - 1], message);
         if (message.Snapshot is { Data.IsEmpty: true, Metadata.Index: var index })
         {
-            // Only the Raft core knows witnesses, and sends them no state. The code of a node always transfers one.
+            // The Raft core sends a witness an empty snapshot, but a node always transfers the stored one. Do the same here.
             var stored = world.Members((int)group.Value - 1)[from.Index].Stored.LatestSnapshot;
             sent.Snapshot = stored?.Metadata.Index == index ? stored : null;
         }

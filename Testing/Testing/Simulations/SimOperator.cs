@@ -83,7 +83,7 @@ internal sealed class SimOperator(Simulation world)
     /// <summary>Whether a node can lose its disk permanently while the others remain a majority, even after all pending changes.</summary>
     public bool CanLose(SimNode node)
     {
-        // A paused leader carries out its orders when it continues, with its old knowledge.
+        // Not while a node is paused: a paused leader carries out its orders when it resumes, with outdated knowledge.
         if (Now < _insistedAt + CalmMicros || Array.Exists(world.Nodes, other => other.IsUp && Now < other.PausedUntil))
         {
             return false;

@@ -81,7 +81,7 @@ internal sealed class SimRepair(Simulation world)
         }
         catch (LogFormatException)
         {
-            // A log that refuses to open breaks no promise.
+            // The log refuses to open, so this damage is reported and is not applied.
             return;
         }
 

@@ -155,7 +155,7 @@ internal sealed record SimulationOptions
         // With a witness, the loss of one disk or of an up-to-date voter can block a group permanently.
         var hasDamage = !hasChanges && random.Chance(0.5);
         var isPadded = random.Chance(0.05);
-        // A copy, so that the number of levels does not change the other parameters of a seed.
+        // Draw the level from a copy of the generator, so that adding a level does not change a seed's other parameters.
         var copy = random;
         var levels = copy.Fork();
         return new()

@@ -65,7 +65,9 @@ internal sealed class OldMachine(OldState state, OldSessions sessions)
     private static StructListReader<StructReader> OperationsOf(StructReader wire) =>
         wire.GetPointer(0).Get<StructListReader<StructReader>>();
 
-    /// <summary>A command whose name or list is malformed did not even advance the clock.</summary>
+    /// <summary>
+    /// Opens a command; false if its name or list is malformed. In format 2, such a command did not even advance the clock.
+    /// </summary>
     private static bool TryOpen(MessageReader message, ReadOnlyMemory<byte> command, out StructReader wire)
     {
         wire = default;

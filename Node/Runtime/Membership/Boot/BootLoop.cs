@@ -422,7 +422,10 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         }
     }
 
-    /// <summary>A node waits neither to join a peer that it would refuse, nor for such a peer to found the cluster.</summary>
+    /// <summary>
+    /// Whether to ignore a packet because this node would not admit its sender. A node must not wait to join such a peer, or for it
+    /// to found the cluster.
+    /// </summary>
     private bool IsStranger(BootPacket packet, BootDatagram datagram)
     {
         if (_admission.Refuse(packet.Peer, packet.Certificate.Span, asNode: true) is not { } reason)

@@ -32,7 +32,7 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
         });
         if (env.Folder.HasBlobs)
         {
-            // Stored blobs need their upkeep without any call.
+            // Open the store at once: stored blobs need their upkeep even if no call comes.
             _ = _store.Value;
         }
     }

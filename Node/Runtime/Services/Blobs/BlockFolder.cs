@@ -85,7 +85,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
         Locked(() =>
         {
-            // The names of the blocks must be on disk before the file that promises them.
+            // Sync the folder first: the names of the blocks must be on disk before the file that marks the blob as held.
             DiskSync.SyncFolder(path);
             AtomicFile.Write(FileOf(root) + Held, static _ => { });
         });

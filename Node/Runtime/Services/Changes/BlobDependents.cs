@@ -92,7 +92,7 @@ internal sealed class BlobDependents(Func<bool, ReservedKeys> pins, BlobService 
             return new([], IsHeld: true, IsComplete: true, HasOtherNodes: false);
         }
 
-        // A copy on a node that is leaving too is no safety.
+        // A copy on another node that is leaving does not count.
         var leaving = hosts.ListLeaving();
         var staying = hosts.List().Where(other => other != node && !leaving.Contains(NodeName.Of(other)));
         var answers = await Task.WhenAll(staying.Prepend(node).Select(one => holdings.AskAsync(one, stop))).ConfigureAwait(false);

@@ -83,7 +83,7 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
         }
         catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
         {
-            // 0.1.0 has only its latest digests. The last applied entry of a replica that is ready has the current term.
+            // Release 0.1.0 reports only its latest digests. The last applied entry of a ready replica has the current term.
             using var answer = remote.Status(all: true, limit);
             var replicas = GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
             return (

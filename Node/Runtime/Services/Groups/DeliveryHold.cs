@@ -117,7 +117,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
         {
-            // The leader may have changed. The query says what has happened, or that the group has none.
+            // The leader may have changed. The query below shows whether the write took effect, or fails if the group has no leader.
         }
 
         return await FindAsync(group, stop).ConfigureAwait(false) > revision;

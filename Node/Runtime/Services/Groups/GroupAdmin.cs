@@ -37,7 +37,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         {
             var leader = GroupPeers.LeaderAmong(replicas[id]);
             var voters = (leader ?? replicas[id].MaxBy(static replica => replica.Applied))?.Voters ?? wanted;
-            // A running node may have lost its replica, or have a diverged one.
+            // Judge voters by their replicas: a running node may have lost its replica, or have a diverged one.
             var sound = replicas[id].Where(replica => leader is null || replica.IsReady).Select(static replica => replica.Node).ToHashSet();
             // Count the running voters too: a quiescent leader does not notice that it has lost its majority.
             var isLed = leader is not null && voters.Count(up.Contains) > voters.Length / 2;
@@ -107,7 +107,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
             return [.. all.IntersectBy(running.Queues, static queue => queue.Id.Value).Select(static queue => queue.Name)];
         }
 
-        // A queue that has lost the race for its name is not in the directory.
+        // Move only queues that are in the directory. One that has lost the race for its name is not.
         var placed = (await homes.ListAsync().ConfigureAwait(false)).Select(static queue => queue.Id).ToHashSet();
         var moving = SplitPlan.Choose(
             all.Where(queue => source == GroupInfo.First || placed.Contains(queue.Id with { Group = source })),
@@ -129,7 +129,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         {
             Require(target.Value == (ulong)places.Count + 2, "the groups have changed meanwhile; see 'ww group ls'");
             var place = new Planner(members, places).Add(target, replicas, moving.Sum(static queue => (long)queue.Stats.Bytes));
-            // The queues must not be less safe than they were.
+            // Require as many replicas as the source has, or as were asked for, so that the queues are not less safe than before.
             var needed = Math.Min(replicas, places.Find(one => one.Id == source)?.Wanted.Length ?? groups.First.Group.Status.Voters.Length);
             return place?.Wanted.Length >= needed
                 ? [place]

@@ -32,7 +32,7 @@ internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyLis
                     before.TryGetValue((member.Node, replica.Group), out var old) && old < replica.Applied ? replica.Applied - old : 0;
             }
 
-            // Gossip forgets the zone of a node that is down.
+            // Fall back to the last known zone: gossip forgets the zone of a node that is down.
             var zone = member.Zone.Length > 0 ? member.Zone : _last.Find(site => site.Node == member.Node)?.Zone ?? "";
             var isDead = member.Silent >= deadAfter;
             var isUp = replicas.Contains(member.Node);

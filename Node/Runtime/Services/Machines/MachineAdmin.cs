@@ -82,7 +82,7 @@ internal sealed class MachineAdmin(
         var hosts = await machines.ListHostsAsync().ConfigureAwait(false);
         var attempt = change switch
         {
-            // An application can make the call right after its start, before its node has updated the directory.
+            // Retry while the directory still lists a machine that this node no longer registers, as right after the node's start.
             _ when hosts.Exists(host => host.Node == router.Peers.Self && !locator.IsRegisteredHere(host.Name)) => Task.FromResult(false),
             MachineChange.Remove => ReplaceAsync(record, WithoutName(record, name, hosts), revision, stop),
             _ when record.Switched < record.Version => Task.FromResult(false),

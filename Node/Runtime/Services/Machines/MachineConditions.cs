@@ -18,7 +18,7 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
 
     private HealthCondition?[] ReadRunning(MachineRunner runner)
     {
-        // The checks end after they have raised their findings, so this is read first.
+        // Read IsChecked first: the checks raise their findings before they end, so none is missed.
         var isChecked = runner.IsChecked;
         var progress = runner.Latest;
         return

@@ -43,7 +43,7 @@ internal sealed class MachineLocator(
             return;
         }
 
-        // The level is asked for on the loop, because the status may be from before the read.
+        // Read the level on the loop, because the cached status may be older than the linearizable read.
         await groups.ReadAsync().ConfigureAwait(false);
         if (await router.FirstQueues().LevelAsync().ConfigureAwait(false) < level)
         {

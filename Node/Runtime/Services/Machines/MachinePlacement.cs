@@ -136,7 +136,7 @@ internal sealed class MachinePlacement(
 
     private async Task CommitAsync(GroupId group, ReadOnlyMemory<byte> entry, CancellationToken stop)
     {
-        // A new group starts at level 1, where its entries for a machine would have no effect.
+        // Raise the level first: a new group starts at level 1, where entries for a machine have no effect.
         await router.ExecuteAsync(QueueCommand.RaiseLevel(first.Status.Level).In(group), stop).ConfigureAwait(false);
         _ = GroupCalls.ReplyOf(group, await router.SendAsync(new(group, RequestKind.Command, entry), stop).ConfigureAwait(false));
     }

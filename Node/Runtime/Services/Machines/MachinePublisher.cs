@@ -49,7 +49,7 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
         {
             var (number, name, payload) = message;
             var queue = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
-            // A machine that takes the name of a removed one counts from 0 again, in another group.
+            // The dedupe key includes the group: a new machine with the name of a removed one counts from 0 again, but in another group.
             var key = queue.Options.Dedupe ? Encoding.UTF8.GetBytes($"{machine}/{group}/{number}") : null;
             operations.Add(MessageOptions.Decode(message.Options).Enqueue(queue.Id, key, payload) with { IsRequired = true });
         }
@@ -79,7 +79,7 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
             var all = await homes.ListAllAsync(stop).ConfigureAwait(false);
             if (PartitionNames.Count(name, all.Select(static one => one.Name)) is > 1 and var count)
             {
-                // Only one partition can keep the order.
+                // Publish to the first partition only, which keeps the messages in order.
                 return await OpenAsync(PartitionNames.Of(name, count)[0], stop).ConfigureAwait(false);
             }
 

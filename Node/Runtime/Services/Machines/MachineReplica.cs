@@ -194,7 +194,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         var job = QueryJob.Rent(request.Bytes.Span[MachineRequest.Bytes..], recipient);
         try
         {
-            // The wait ends before that of a member which has passed the query on.
+            // Time out a little earlier than a member that has forwarded the query, so that it gets this node's reason.
             using var deadline = new Deadline(0.9 * replica.Timeout, replica.Loop.Time, stop);
             using var giveUp = _abandonQuery.Register(job, deadline.Token);
             PostAsync(runner, job, isLinear: request.Kind == RequestKind.Query).Forget();
@@ -205,7 +205,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
 
             stop.ThrowIfCancellationRequested();
 
-            // A retry of a query that hangs would hang the next replica.
+            // Reject a query that hangs instead of dropping it: a retry would hang the next replica too.
             return job.HasStarted && runner.Liveness >= MachineLiveness.Stalled
                 ? Outcome.Committed(LogIndex.Zero, (byte[])[(byte)MachineStatus.Rejected, .. "it has not returned in time"u8])
                 : Outcome.Dropped(

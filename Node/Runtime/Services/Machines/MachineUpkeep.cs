@@ -134,7 +134,7 @@ internal sealed class MachineUpkeep : IDisposable
             return false;
         }
 
-        // The messages of a doubtful replica may be wrong.
+        // Publish nothing from a replica that is down or unchecked, or untrusted while a sound one exists: its messages may be wrong.
         if (IsDown(runner) || !runner.IsChecked || (!runner.IsTrusted && await _others.HasSoundVoterAsync().ConfigureAwait(false)))
         {
             return true;

@@ -23,7 +23,7 @@ internal sealed class VersionSwitch(MachineDirectory machines, GroupDirectory gr
         );
         if (blocking.Length == 0)
         {
-            // The place is written too, so that no member is added between the comparison and the new version.
+            // Write the group's entry too, so that the write fails if a member was added since the comparison.
             await groups.WriteAsync([place], machines.Put(record with { Version = version }), stop).ConfigureAwait(false);
         }
 

@@ -135,7 +135,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             Release(parts);
         }
 
-        // Asked before the hold, so that a lost group does not stop the deliveries between the others.
+        // Probe the groups before the hold, so that a lost group does not stop the deliveries between the others.
         var places = await ListFilledAsync().ConfigureAwait(false);
         var answers = await Task.WhenAll(places.Select(place => queues.AnswersAsync(place.Id, Timeout.InfiniteTimeSpan, stop)))
             .ConfigureAwait(false);
@@ -205,7 +205,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             }
             catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable && attempt == 1)
             {
-                // If a leader was lost with its captured state, the next one can provide another.
+                // A leader may have been lost with its captured state. Try once more with the next leader.
                 Release(parts);
             }
         }
@@ -235,7 +235,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
 
         async Task<BackupCopy> AskAsync(Wire.Consensus.Client remote, CancellationToken limit)
         {
-            // A frozen member must not hold the deliveries for as long as a copy can take.
+            // Check first that the member answers, so that a frozen one does not hold up deliveries for the long timeout of a copy.
             await remote.Status(all: false, limit).WhenDoneAsync().WaitAsync(GroupPeers.Patience, peers.Time, limit).ConfigureAwait(false);
             using var answer = remote.Copy(group.Value, limit);
             var results = await answer.ConfigureAwait(false);

@@ -225,7 +225,7 @@ internal sealed class ClusterCut : IDisposable
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
             stop.ThrowIfCancellationRequested();
-            // A client must not take the loss of this connection for that of its own.
+            // Wrap the failure, so that the client does not take the loss of this connection for the loss of its own.
             var reason = limit.IsCancellationRequested ? "it does not answer" : failure.Message;
             throw new WetwareException(FailureReason.Unavailable, $"member {part.Leader}, the leader of group {part.Group}: {reason}");
         }

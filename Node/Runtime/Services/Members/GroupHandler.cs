@@ -119,7 +119,7 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
             wire.Last = range.Last.Value;
         }
 
-        // A replica that has left keeps an empty snapshot, which stands for no entry.
+        // Skip a replica that has left its group: it keeps only an empty snapshot, which stands for no entry.
         LogTerms? ReadTerms() => log.Groups.FirstOrDefault(group => group.Id == id && !group.ConfState.Voters.IsEmpty)?.ReadTerms();
     }
 

@@ -47,7 +47,7 @@ internal sealed class JoinHandler(RaftLoop loop, NodeId self, MemberHandler hand
         {
             if (IsOther(loop.Find(status.Group)!.Directory.History, call.Params.History))
             {
-                // It has the data of another cluster. It learns that from the announcements of all nodes, and judges for itself.
+                // The caller has the data of another cluster. It finds that out itself, from the announcements of all nodes.
                 continue;
             }
 

@@ -19,7 +19,7 @@ internal sealed class JoinedBackup(IReadOnlyList<BackupCopy> parts, ulong id, Ke
         catch (WetwareException failure) when (!call.Cancellation.IsCancellationRequested)
         {
             kept.Forget(id);
-            // A client must not take the loss of another member for that of its own connection.
+            // Wrap the failure, so that the client does not take the loss of another member for the loss of its own connection.
             throw new WetwareException(FailureReason.Unavailable, $"the copy of a group is lost: {failure.Message}");
         }
     }

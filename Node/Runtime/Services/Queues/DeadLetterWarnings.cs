@@ -12,7 +12,7 @@ internal sealed class DeadLetterWarnings(IGroupRouter queues, ILogger logger)
 {
     private readonly LogThrottle _lines = new(linesAtOnce: 20, secondsEach: 60, queues.Time);
 
-    /// <summary>The partitions of a queue have the same warning.</summary>
+    /// <summary>The last logged warning. It is not repeated, because all partitions of a queue have the same one.</summary>
     private string? _last;
 
     /// <summary>Checks a queue. If its group does not answer, nothing is logged.</summary>

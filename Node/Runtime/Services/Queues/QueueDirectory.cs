@@ -262,7 +262,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
 
         var homes = all.ToLookup(static queue => queue.Id.Group);
         var stem = create.Opened![..(create.Opened!.LastIndexOf('#') + 1)];
-        // Partitions of one queue keep away from each other.
+        // Spread the partitions of one queue over different groups.
         var group = wanted
             ?? (await led().ConfigureAwait(false))
                 .Where(one => one != filling)

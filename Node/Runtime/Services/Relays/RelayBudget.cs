@@ -64,7 +64,7 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
     {
         using var permit = await _line.AcquireAsync(1, cancellationToken).ConfigureAwait(false);
 
-        // The first in the line cannot be canceled, so the debt is one piece at most.
+        // The wait at the head of the line is not cancelled, so a cancelled sender leaves at most one piece of debt in the rate limit.
         await _bytes.WaitAsync(bytes, CancellationToken.None).ConfigureAwait(false);
     }
 

@@ -77,7 +77,7 @@ internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse
             await slow.WaitAsync(Send(handler, in batch), call.Cancellation).ConfigureAwait(false);
         }
 
-        // The client may take its time from here on, and must not keep the records and an old table in memory.
+        // Release the records and the old table before waiting, because the client may be slow.
         batch = default;
         records = default;
 
@@ -121,7 +121,8 @@ internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse
         var bytes = 0;
         foreach (var change in changes)
         {
-            // One change is held back, to mark it as the last one of a round.
+            // Send a batch only when another change follows it, so that the last batch of a round is never empty and can be marked
+            // as current.
             if (batch.Count == RecordBatch.CountMax || bytes >= RecordBatch.BytesMax)
             {
                 await slow.WaitAsync(Send(follower, batch, isCurrent: false), cancellationToken).ConfigureAwait(false);

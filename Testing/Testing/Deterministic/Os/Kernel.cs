@@ -19,7 +19,9 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     /// <summary>The steps before the limit whose threads a report counts.</summary>
     private const int SampledSteps = 2_000;
 
-    /// <summary>Readings of a clock in one step after which each moves it, so that a loop that waits for a time ends.</summary>
+    /// <summary>
+    /// After this many readings of a clock in one step, each further one advances it, so that a loop that waits for a time ends.
+    /// </summary>
     private const int FreeReadings = 256;
 
     private static readonly TimeSpan s_stepCost = TimeSpan.FromMicroseconds(5);
@@ -204,7 +206,9 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     private int DrawReading(double chance) => _random.Chance(chance) ? _random.Between(1, 1 << _random.Between(1, 4)) : 0;
 
-    /// <summary>The thread loses its processor for a while, so work piles up for it. On a busy computer, that tends to repeat.</summary>
+    /// <summary>
+    /// Suspends the calling thread for a random time, as on an overloaded host, so that work piles up for it. Another stall is then likely.
+    /// </summary>
     private void Stall()
     {
         var process = OsProcess.Current;

@@ -23,7 +23,9 @@ internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
 
     public bool HasEnded { get; private set; }
 
-    /// <summary>Its threads that were stopped although they could run. They may hold a static lock, which all processes share.</summary>
+    /// <summary>
+    /// The number of its threads that were stopped although they could run. They may hold a static lock, which all processes share.
+    /// </summary>
     public int Preempted { get; set; }
 
     /// <summary>Null unless it runs the <c>Main</c> of an application.</summary>

@@ -19,7 +19,9 @@ internal sealed class RuntimeState
     /// <summary>How many objects of each type have been given a hash code.</summary>
     public Dictionary<nint, int> Hashed { get; } = [];
 
-    /// <summary>They stay alive for the run, because the time of a collection is not repeatable.</summary>
+    /// <summary>
+    /// The targets of weak references. They are kept alive for the run, because the time of a garbage collection is not repeatable.
+    /// </summary>
     public List<object?> WeakTargets { get; } = [];
 
     public FailedAssertions Assertions { get; } = new();

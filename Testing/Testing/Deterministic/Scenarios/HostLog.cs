@@ -44,6 +44,6 @@ internal sealed class HostLog(Kernel kernel, string host, LogLevel least, bool i
 
     public void Dispose()
     {
-        // The log outlives each process of its host.
+        // Nothing to release: the log outlives each process of its host.
     }
 }

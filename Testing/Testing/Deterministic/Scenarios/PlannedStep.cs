@@ -32,7 +32,9 @@ internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFau
     /// <summary>For a step that scales.</summary>
     public int Nodes => 1 + (Detail % 5);
 
-    /// <summary>Lengths are below the election timeout, a few of them, or rarely beyond all other timeouts.</summary>
+    /// <summary>
+    /// Generates steps. A fault lasts less than an election timeout, or a few election timeouts, or rarely longer than all timeouts.
+    /// </summary>
     public static Arbitrary<PlannedStep> Any(
         TimeSpan duration,
         IEnumerable<(string Name, SimulatedFaults Kind)> kinds,

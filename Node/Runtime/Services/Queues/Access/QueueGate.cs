@@ -346,7 +346,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         }
     }
 
-    /// <summary>Replicas would store a message that was damaged on its way here as if it were sound.</summary>
+    /// <summary>
+    /// Verifies the checksums and headers of a run of messages. Replicas would otherwise store a message that was damaged in transit.
+    /// </summary>
     private static void CheckRun(Wire.Operation.Run.Reader wire)
     {
         var run = new RunReader(wire);

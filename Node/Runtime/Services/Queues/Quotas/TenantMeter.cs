@@ -74,7 +74,7 @@ internal sealed class TenantMeter(
         _targets.UnionWith(own.Select(static queue => queue.Id));
         _shares = shares.Where(share => share.Queues.Length > 0 || BytesBeside(share) > 0).ToDictionary(static share => share.Group);
 
-        // During a split, a queue is in two groups.
+        // During a split, a queue is in two groups. Count only its larger copy.
         var queued = own.GroupBy(static queue => queue.Name, StringComparer.Ordinal)
             .Sum(static copies => copies.Max(static copy => copy.Bytes));
         return (queued + shares.Sum(BytesBeside), shares.Sum(static share => share.KeyBytes));

@@ -80,7 +80,7 @@ internal sealed class RecurringJob : IAsyncDisposable
             }
             catch (Exception failure) when (failure is WetwareException or OperationCanceledException && !stop.IsCancellationRequested)
             {
-                // The queue may have been created anew.
+                // Look the queue up again next time: it may have been deleted and created again.
                 _queue = null;
                 _batch = 1;
                 if (retry.Elapsed > s_blockedAfter)

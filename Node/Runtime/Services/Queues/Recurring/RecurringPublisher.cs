@@ -81,14 +81,14 @@ internal sealed class RecurringPublisher(RecurringStore store, RaftGroup first, 
                     _jobs.GetOrAdd(name, Start).Wake();
                 }
 
-                // Many changes in a row, as at the start of an application, share a listing.
+                // Pause, so that many changes in a row, as at the start of an application, share one listing.
                 await Task.Delay(s_pause, jobs.Time, leading).ConfigureAwait(false);
                 await changed.WaitAsync(leading).ConfigureAwait(false);
             }
         }
         catch (Exception failure) when (leading.IsCancellationRequested && failure is OperationCanceledException or WetwareException)
         {
-            // The next leader continues.
+            // This node has lost the leadership. The next leader takes over the publishes.
         }
         finally
         {

@@ -114,7 +114,7 @@ internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
     {
         var epoch = queues.EpochOf(group);
 
-        // A queue keeps its outbox when it moves, so that the messages stay in order.
+        // Name the outbox after the queue's original group, so that a moved queue keeps its outbox and the messages stay in order.
         var moves = (await QueueMove.ListAsync(queues, stop).ConfigureAwait(false)).OrderByDescending(static move => move.To.Group);
         var origin = moves.Aggregate(target, static (queue, move) => move.To == queue ? move.From : queue);
         var create = QueueCodec.ForAccount(GroupCalls.Encode(QueueCommand.CreateQueue(Outbox.NameFor(origin), Outbox.Options)), account);

@@ -64,7 +64,7 @@ internal static class SplitRecovery
     /// </summary>
     public static async Task ReopenAsync(GroupId group, IGroupRouter groups, CancellationToken stop)
     {
-        // An incomplete copy does not open, and the second step deletes it.
+        // Open the complete copies. An incomplete copy does not open, and Revert deletes it.
         foreach (var step in new[] { TransferStep.Open, TransferStep.Revert })
         {
             var command = new Transfer(step).Encode(RequestKind.Command);
