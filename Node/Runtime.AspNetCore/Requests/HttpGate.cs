@@ -89,7 +89,10 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
             : (served, run, ReadToken(header, run.Options.Namespace, run.Options.Time));
     }
 
-    /// <summary>A plain proxy adds no header that would reveal it, so a request from this host can be anybody's.</summary>
+    /// <summary>
+    /// Whether a request without a token is served. Its address never counts: a plain proxy adds no header that would reveal it, so a
+    /// request from this host can be anybody's.
+    /// </summary>
     private bool IsAnonymous(NodeRun run, RouteKind kind) =>
         (options.AllowAnonymousDashboard && kind != RouteKind.Api)
         || (options.AllowAnonymous && (run.Services.IsOpen || kind is RouteKind.Status or RouteKind.Metrics));

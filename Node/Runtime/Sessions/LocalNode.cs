@@ -9,7 +9,7 @@ namespace Wetware.Host.Sessions;
 /// <param name="Peer">The peer.</param>
 /// <param name="Server">The run of this process.</param>
 /// <param name="Namespace">The cluster.</param>
-/// <param name="HostName">The host.</param>
+/// <param name="HostName">The name of the host on which the node runs.</param>
 /// <param name="Gate">The release of the node, and the level that other nodes must support.</param>
 internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace, string HostName, LevelGate Gate)
 {
