@@ -11,10 +11,16 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with: { fetch-depth: 50 }
+      - uses: ./.github/actions/prepare
+      - run: bash .ci/run
+  native:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
-      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish zsh
-      - run: bash .ci/run
+      - run: bash .ci/nightly native
   platforms:
     strategy:
       fail-fast: false

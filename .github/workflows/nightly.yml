@@ -4,19 +4,27 @@ on:
   workflow_dispatch:
 permissions: { contents: read }
 jobs:
-  areas:
+  list:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 5
+    outputs: { areas: "${{ steps.list.outputs.areas }}" }
+    steps:
+      - uses: actions/checkout@v6
+      - id: list
+        shell: bash
+        run: bash .ci/nightly --list | jq -Rnr '"areas=\([inputs])"' >> "$GITHUB_OUTPUT"
+  areas:
+    needs: list
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
-        area: [tests, simulation, cluster, checker, crawler, mutants, processes, deploy, hostile, upgrade, install, templates, bench]
+        area: ${{ fromJSON(needs.list.outputs.areas) }}
     steps:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
-      - uses: actions/setup-dotnet@v5
-        with: { global-json-file: global.json }
-      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev fish redis-server zsh
+      - uses: ./.github/actions/prepare
       - run: bash .ci/nightly ${{ matrix.area }}
       - if: always() && matrix.area == 'mutants'
         uses: actions/upload-artifact@v7

@@ -9,9 +9,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0, persist-credentials: false }
-      - uses: actions/setup-dotnet@v5
-        with: { global-json-file: global.json }
-      - run: sudo apt-get update && sudo apt-get install -y redis-server
+      - uses: ./.github/actions/prepare
       - run: bash .ci/run
       - run: .ci/release
       - run: gh release create "$GITHUB_REF_NAME" --draft --notes-file artifacts/release/NOTES.md artifacts/release/*

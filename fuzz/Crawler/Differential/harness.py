@@ -23,7 +23,7 @@ from lxml import etree
 ROOT = Path(__file__).resolve().parents[3]
 WW = Path(os.environ.get("WETWARE_BIN", ROOT / "Cli/bin/Release/net10.0")) / "ww"
 CONFORMANCE = ROOT / os.environ.get("WW_CONFORMANCE", "../shared/conformance")
-MANUALS = {"python": Path("/usr/share/doc/python3.11/html"), "sqlite": Path("/usr/share/doc/sqlite3")}
+MANUALS = {"python": Path("/usr/share/doc/python3-doc/html"), "sqlite": Path("/usr/share/doc/sqlite3")}
 # Larger pages of the manuals are indexes, whose values exceed the limit of an item.
 PAGE_BYTES_MAX = 800_000
 
@@ -55,7 +55,7 @@ def corpus(chance: random.Random, count: int) -> dict[str, list[Page]]:
     for name, folder in MANUALS.items():
         files = sorted(file for file in folder.rglob("*.html") if file.stat().st_size < PAGE_BYTES_MAX)
         if not files:
-            raise SystemExit(f"{folder} has no pages; install python3.11-doc and sqlite3-doc")
+            raise SystemExit(f"{folder} has no pages; install python3-doc and sqlite3-doc")
         chosen = chance.sample(files, min(count, len(files)))
         groups[name] = [Page(f"{name}/{file.relative_to(folder)}", file.read_text(errors="replace")) for file in chosen]
     return groups
