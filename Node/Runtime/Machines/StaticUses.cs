@@ -9,6 +9,7 @@ namespace Wetware.Host.Machines;
 /// Native AOT, there are none.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = StateVariants.Trimmed)]
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = StateVariants.Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = StateVariants.Trimmed)]
 internal sealed class StaticUses
 {
