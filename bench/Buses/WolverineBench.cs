@@ -15,7 +15,9 @@ namespace Wetware.Bench.Buses;
 internal static class WolverineBench
 {
     private const int MessageBytes = 1_024;
-    private static readonly int[] s_inFlight = [1, 64, 1_024];
+
+    /// <summary>The heaviest load comes first, because its warm-up gets all code compiled in both applications and on the servers.</summary>
+    private static readonly int[] s_inFlight = [1_024, 64, 1];
     private static readonly string s_project = Path.Combine(AppContext.BaseDirectory, "../../../Buses/App");
 
     public static Command Command()
@@ -23,11 +25,21 @@ internal static class WolverineBench
         var command = new Command("wolverine", "Messages through Wolverine, beside its transport for RabbitMQ. Needs rabbitmq-server.");
         var schedule = new ScheduleOptions(command);
         var isBuilt = new Option<bool>("--no-build") { Description = "Use the last build of the application, bench/Buses/App." };
+        var inFlight = new Option<int[]>("--in-flight")
+        {
+            Description = "The numbers of callers, one for each load.",
+            AllowMultipleArgumentsPerToken = true,
+            DefaultValueFactory = static _ => s_inFlight,
+        };
+        inFlight.AcceptOnlyFromAmong([.. s_inFlight.Select(static callers => Invariant($"{callers}"))]);
         command.Add(isBuilt);
-        return command.WithReport((parsed, stop) => RunAsync(schedule.Read(parsed), parsed.GetValue(isBuilt), stop));
+        command.Add(inFlight);
+        return command.WithReport(
+            (parsed, stop) => RunAsync(schedule.Read(parsed), parsed.GetValue(inFlight)!, parsed.GetValue(isBuilt), stop)
+        );
     }
 
-    private static async Task RunAsync(Schedule schedule, bool isBuilt, CancellationToken stop)
+    private static async Task RunAsync(Schedule schedule, int[] inFlight, bool isBuilt, CancellationToken stop)
     {
         if (RabbitBroker.Program is null)
         {
@@ -41,7 +53,7 @@ internal static class WolverineBench
         using var ourApp = App([WwBroker.Queue, .. ours.Addresses]);
         using var theirApp = App([RabbitBroker.Queue, theirs.LeaderAddress]);
         var comparison = new Comparison(schedule);
-        foreach (var callers in s_inFlight)
+        foreach (var callers in inFlight)
         {
             await comparison.MeasureAsync(Cell(ours, ourApp, callers), Cell(theirs, theirApp, callers));
         }

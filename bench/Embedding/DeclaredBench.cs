@@ -58,10 +58,8 @@ internal static class DeclaredBench
         );
         Console.WriteLine("| --- | --- | --- | --- | --- | --- |");
 
-        // In the short rounds of a smoke run, the sizes of the batches make a difference of up to about 20 bytes.
-        var margin = isSmoke ? 3 * AllocationMeter.Amortized : AllocationMeter.Amortized;
-        var isRight = Compare("handler without state", rounds[0], rounds[1], margin);
-        isRight &= Compare("handler with a scoped service", rounds[2], rounds[3], margin);
+        var isRight = Compare("handler without state", rounds[0], rounds[1]);
+        isRight &= Compare("handler with a scoped service", rounds[2], rounds[3]);
         Console.WriteLine();
         return isRight;
 
@@ -79,7 +77,8 @@ internal static class DeclaredBench
         CancellationToken stop
     )
     {
-        var (warmUps, count, each) = isSmoke ? (2, 7, 32) : (10, 40, 64);
+        // The rates of two neighbours differ by a fifth at random, so a ratio within 2 % takes this many.
+        var (warmUps, count, each) = isSmoke ? (2, 7, 32) : (20, 200, 32);
         var order = Order.Like(new byte[HostLoads.PayloadBytes]);
         var results = Array.ConvertAll(paths, static _ => new List<Result>());
         for (var round = -warmUps; round < count; round++)
@@ -111,7 +110,7 @@ internal static class DeclaredBench
         }
     }
 
-    private static bool Compare(string name, List<Result> byHand, List<Result> declared, int margin)
+    private static bool Compare(string name, List<Result> byHand, List<Result> declared)
     {
         var ratio = Median(declared.Zip(byHand, static (one, other) => one.Rate / other.Rate));
         var (handRate, rate) = (Median(byHand.Select(static one => one.Rate)), Median(declared.Select(static one => one.Rate)));
@@ -119,7 +118,7 @@ internal static class DeclaredBench
         // Other work of the node only adds bytes.
         var (handBytes, bytes) = (byHand.Min(static one => one.Bytes), declared.Min(static one => one.Bytes));
         Console.WriteLine(Invariant($"| {name} | {handRate:N0}/s | {rate:N0}/s | {ratio:N2} | {handBytes:N0} | {bytes:N0} |"));
-        var isRight = bytes < handBytes + margin;
+        var isRight = bytes < handBytes + AllocationMeter.Amortized;
         if (!isRight)
         {
             Console.Error.WriteLine(Invariant($"bench: a declared {name} allocates {bytes - handBytes:N1} B more for each message"));
