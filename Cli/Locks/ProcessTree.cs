@@ -12,7 +12,7 @@ internal static class ProcessTree
         for (var known = 0; known != groups.Count; )
         {
             known = groups.Count;
-            foreach (var (parent, group) in all.Values)
+            foreach (var (parent, group, _) in all.Values)
             {
                 if (group > 1 && group != Posix.OwnGroup() && groups.Contains(all.GetValueOrDefault(parent).Group))
                 {
@@ -22,19 +22,36 @@ internal static class ProcessTree
         }
     }
 
-    private static Dictionary<int, (int Parent, int Group)> Read()
+    /// <summary>
+    /// The groups of the orphans that this process has adopted, such as that of <c>timeout 9 job &amp;</c> after its shell has ended. A daemon
+    /// has a session of its own, and is left out.
+    /// </summary>
+    public static IEnumerable<int> FindAdopted()
     {
-        var all = new Dictionary<int, (int Parent, int Group)>();
+        var all = Read();
+        var own = all.GetValueOrDefault(Environment.ProcessId);
+        return all
+            .Values.Where(one =>
+                one.Parent == Environment.ProcessId && one.Session == own.Session && one.Group > 1 && one.Group != own.Group
+            )
+            .Select(static one => one.Group);
+    }
+
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private static Dictionary<int, (int Parent, int Group, int Session)> Read()
+    {
+        var all = new Dictionary<int, (int Parent, int Group, int Session)>();
         foreach (var folder in OperatingSystem.IsLinux() ? Directory.GetDirectories("/proc") : [])
         {
             try
             {
                 if (
                     int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var process)
-                    && File.ReadAllText(folder + "/stat").Split(") ")[^1].Split(' ') is [_, var parent, var group, ..]
+                    && File.ReadAllText(folder + "/stat").Split(") ")[^1].Split(' ') is [_, var parent, var group, var session, ..]
                 )
                 {
-                    all[process] = (int.Parse(parent, CultureInfo.InvariantCulture), int.Parse(group, CultureInfo.InvariantCulture));
+                    all[process] = (Number(parent), Number(group), Number(session));
                 }
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -30,6 +30,8 @@ internal sealed class UnixProcessGroup : IProcessGroup
     private readonly ControllingTerminal _terminal;
     private readonly PosixSignalRegistration[] _forwarded;
     private readonly int _leader;
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private TimeSpan _deadline;
     private bool _isInterruptedAtTerminal;
     private volatile bool _isInterruptedByWw;
 
@@ -71,7 +73,11 @@ internal sealed class UnixProcessGroup : IProcessGroup
     {
         get
         {
-            _groups.RemoveWhere(static group => Posix.Kill(-group, 0) != 0 && Marshal.GetLastPInvokeError() == NoSuchProcess);
+            if (_groups.RemoveWhere(static group => Posix.Kill(-group, 0) != 0 && Marshal.GetLastPInvokeError() == NoSuchProcess) > 0)
+            {
+                Adopt();
+            }
+
             if (_groups.Count == 0)
             {
                 _watchdog.Dismiss();
@@ -83,6 +89,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
 
     public int[] Members()
     {
+        Adopt();
         var all = Process.GetProcesses();
         int[] members = [.. all.Select(static process => process.Id).Where(id => id > 0 && _groups.Contains(Posix.GroupOf(id)))];
         Array.ForEach(all, static process => process.Dispose());
@@ -101,7 +108,11 @@ internal sealed class UnixProcessGroup : IProcessGroup
 
     public void Kill() => Signal(Posix.SigKill);
 
-    public void SetDeadline(TimeSpan left) => _watchdog.Watch(_groups, left);
+    public void SetDeadline(TimeSpan left)
+    {
+        _deadline = _clock.Elapsed + left;
+        _watchdog.Watch(_groups, left);
+    }
 
     public void Dispose()
     {
@@ -126,8 +137,19 @@ internal sealed class UnixProcessGroup : IProcessGroup
         }
     }
 
+    private void Adopt()
+    {
+        var known = _groups.Count;
+        _groups.UnionWith(ProcessTree.FindAdopted().Where(group => group != _watchdog.Group));
+        if (_groups.Count > known && _deadline - _clock.Elapsed is { Ticks: > 0 } left)
+        {
+            SetDeadline(left);
+        }
+    }
+
     private void Signal(int signal)
     {
+        Adopt();
         ProcessTree.Expand(_groups);
         foreach (var group in _groups)
         {

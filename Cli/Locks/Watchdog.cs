@@ -28,9 +28,12 @@ internal sealed class Watchdog : IDisposable
             $"PATH=/usr/bin:/bin:{Environment.GetEnvironmentVariable("PATH")}",
             $"WATCHDOG={script.ReadToEnd().ReplaceLineEndings("\n")}",
         ];
-        PosixSpawn.Start([PosixSpawn.Shell, "-c", "eval \"$WATCHDOG\""], environment, _pipe.ClientSafePipeHandle, stream: 0);
+        Group = PosixSpawn.Start([PosixSpawn.Shell, "-c", "eval \"$WATCHDOG\""], environment, _pipe.ClientSafePipeHandle, stream: 0);
         _pipe.ClientSafePipeHandle.Dispose();
     }
+
+    /// <summary>Its process group; 0 if it has not started.</summary>
+    public int Group { get; }
 
     public void Watch(IEnumerable<int> groups, TimeSpan left) =>
         Send(string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, left.TotalSeconds):0.000} {string.Join(' ', groups)}"));
