@@ -77,6 +77,16 @@ internal static class BuildDrills
     {
         var node = await DeployFlawAsync(drill, flaw);
         await node.RestartAsync(node.Options with { Machines = drill.Options.Machines });
+
+        // A snapshot between the wrong result and the next checkpoint keeps the wrong state, and no replay heals that.
+        await Task.Delay(10_000);
+        if (flaw == ConditionKind.MachineDiverged && (await node.GetConditionsAsync()).FirstOrDefault(one => one.Kind == flaw) is { } left)
+        {
+            Expect.Says("restart it with an empty data folder", left.Remedy);
+            node.LoseDisk();
+            await node.RestartAsync(node.Options with { Join = [drill.Besides(node)[0].Address] });
+        }
+
         await drill.SettleAsync(seconds: 40);
     }
 

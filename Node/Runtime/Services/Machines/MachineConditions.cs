@@ -38,7 +38,8 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
             { IsOutvoted: true } outvoted => New(ConditionKind.MachineDiverged, $"{outvoted.Finding} (machine '{slot.Name}')") with
             {
                 Remedy =
-                    $"roll back, and make the change under a new version; if all copies run this build and it is right, run 'ww machine accept {slot.Name}'",
+                    "roll back, and make the change under a new version; if this node then still differs, restart it with an empty data folder; "
+                    + $"if all copies run this build and it is right, run 'ww machine accept {slot.Name}'",
             },
             // Only a warning: without a majority no build is known to be right, and the rollout of a fix must be able to proceed.
             var disputed => Warn(ConditionKind.MachineDiverged, $"{disputed.Finding} (machine '{slot.Name}')"),
