@@ -130,6 +130,7 @@ internal static class AuthCommand
             using var authority = IdentityFile.Load(parsed.GetValue(key)!);
             var end = TimeProvider.System.GetUtcNow().AddDays(parsed.GetValue(days));
             var ledger = new AuthorityLedger(parsed.GetValue(key)!);
+            ledger.WarnIfReplaced();
             var (file, peer, shown) = ReadPeer(parsed.GetValue(who)!, parsed.GetValue(type), parsed.GetValue(ns)!);
             // A renewal must not turn a client into a node, which has all rights.
             var granted = parsed.GetValue(roles) is { Length: > 0 } named
@@ -231,7 +232,10 @@ internal static class AuthCommand
     private static Command Revoke()
     {
         var key = Key();
-        var peer = new Argument<string>("peer") { Description = "Peer id of the node or client; 'ww auth list' shows them." };
+        var peer = new Argument<string>("peer")
+        {
+            Description = "Peer id of the node or client, as in 'ww auth list', or the name of a member.",
+        };
         var command = new Command(
             "revoke",
             "Exclude a peer from the cluster permanently, in spite of its certificates. Its connections end within seconds. Its key cannot "
@@ -247,14 +251,13 @@ internal static class AuthCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                if (!PeerId.TryParse(parsed.GetValue(peer), out var id))
-                {
-                    throw new CommandException($"'{parsed.GetValue(peer)}' is not a peer id; see 'ww auth list'");
-                }
-
+                var named = NamedPeer.Parse(parsed.GetValue(peer)!);
                 using var authority = IdentityFile.Load(parsed.GetValue(key)!);
                 var connector = connect.Read(parsed);
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                var id = named.Resolve(
+                    named.IsMember ? (await client.Session.Members.ListAsync(cancellationToken)).Select(static one => one.Peer) : []
+                );
                 var revocation = MembershipCertificate.Revoke(authority, connector.Namespace, id);
                 if (!await change.ShowAsync(parsed, client.Session.DryRun.RevokeAsync(revocation, cancellationToken)))
                 {
@@ -304,7 +307,9 @@ internal static class AuthCommand
                 }
 
                 await client.Session.Members.RevokeAsync(succession, cancellationToken);
-                new AuthorityLedger(parsed.GetValue(next)!).Inherit(new AuthorityLedger(parsed.GetValue(key)!));
+                var last = new AuthorityLedger(parsed.GetValue(key)!);
+                new AuthorityLedger(parsed.GetValue(next)!).Inherit(last);
+                last.Replace(authority.Peer);
                 result.Print(parsed, new { peer = successor.Peer.ToString() }, successor.Peer.ToString());
                 return ExitCode.Success;
             }
@@ -319,7 +324,9 @@ internal static class AuthCommand
         var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
-            foreach (var entry in new AuthorityLedger(parsed.GetValue(key)!).Read(TimeProvider.System.GetUtcNow()))
+            var ledger = new AuthorityLedger(parsed.GetValue(key)!);
+            ledger.WarnIfReplaced();
+            foreach (var entry in ledger.Read(TimeProvider.System.GetUtcNow()))
             {
                 var end = entry.End.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
                 var fields = new

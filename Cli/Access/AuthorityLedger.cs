@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Core;
 using Wetware.Core.Files;
 using Wetware.Core.Identity;
@@ -8,7 +9,7 @@ namespace Wetware.Cli.Access;
 
 /// <summary>
 /// The statements that an authority has signed, in a file next to its key (authority.issued for authority.pem): one line for each
-/// certificate, one for each revocation, and one for each peer of the key before it.
+/// certificate, one for each revocation, and one for each peer of the key before it. One with the id of the key says that it was replaced.
 /// </summary>
 /// <param name="key">The file of the key.</param>
 internal sealed class AuthorityLedger(string key)
@@ -19,6 +20,7 @@ internal sealed class AuthorityLedger(string key)
     public const string Valid = "valid";
     private const string Revoked = "revoked";
     private const string Inherited = "inherited";
+    private const string Replaced = "replaced";
     private readonly string _path = Path.ChangeExtension(key, ".issued");
 
     public void Add(PeerId peer, DateTimeOffset end, IEnumerable<string> roles) => Append([Line(peer, end, roles)]);
@@ -26,7 +28,30 @@ internal sealed class AuthorityLedger(string key)
     public void Add(IEnumerable<MembershipCertificate> certificates) =>
         Append(certificates.Select(static one => Line(one.Peer, one.End, one.Roles)));
 
-    public void Revoke(PeerId peer) => Append([$"{peer} {Revoked}"]);
+    /// <summary>Records a revocation. If it ends an earlier key whose ledger is in the same folder, that one records it too.</summary>
+    public void Revoke(PeerId peer)
+    {
+        var neighbours = Directory
+            .GetFiles(Path.GetDirectoryName(Path.GetFullPath(_path))!, "*.issued")
+            .Select(static path => new AuthorityLedger(path));
+        foreach (var ledger in neighbours.Where(other => other.IsWritable() && other.ReplacedKey() == $"{peer}").Prepend(this))
+        {
+            ledger.Append([$"{peer} {Revoked}"]);
+        }
+    }
+
+    /// <summary>Records that the key of this ledger has a successor.</summary>
+    public void Replace(PeerId own) => Append([$"{own} {Replaced}"]);
+
+    /// <summary>The default key file is the old one after a rotation, so it is easily used by mistake.</summary>
+    public void WarnIfReplaced()
+    {
+        if (ReplacedKey() is { } own)
+        {
+            var fate = RevokedPeers().Contains(own) ? "was revoked, so its certificates admit nobody" : "was replaced by a rotation";
+            Console.Error.WriteLine(Printable.Of($"ww: the key in {key} {fate}; name its successor with --key"));
+        }
+    }
 
     public bool IsRevoked(PeerId peer) => RevokedPeers().Contains(peer.ToString());
 
@@ -50,13 +75,14 @@ internal sealed class AuthorityLedger(string key)
     public IEnumerable<(string Peer, string State, DateTimeOffset End, string Roles)> Read(DateTimeOffset now)
     {
         var revoked = RevokedPeers();
+        var hasEnded = ReplacedKey() is { } own && revoked.Contains(own);
         var issued = Lines().Where(static line => line is [_, not Inherited, _]);
         foreach (var same in issued.GroupBy(static line => (Peer: line[0], Roles: line[2])))
         {
             var end = same.Max(static line => DateTimeOffset.Parse(line[1], CultureInfo.InvariantCulture));
             yield return (
                 same.Key.Peer,
-                revoked.Contains(same.Key.Peer) ? Revoked
+                hasEnded || revoked.Contains(same.Key.Peer) ? Revoked
                 : end < now ? "ended"
                 : Valid,
                 end,
@@ -77,6 +103,22 @@ internal sealed class AuthorityLedger(string key)
     }
 
     public HashSet<string> RevokedPeers() => [.. Lines().Where(static line => line is [_, Revoked]).Select(static line => line[0])];
+
+    private string? ReplacedKey() => Array.Find(Lines(), static line => line is [_, Replaced])?[0];
+
+    /// <summary>The ledger of another user's key can be in the same folder.</summary>
+    private bool IsWritable()
+    {
+        try
+        {
+            File.OpenHandle(_path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private string[][] Lines() =>
         File.Exists(_path)

@@ -17,7 +17,8 @@ internal static class RenewCommand
     {
         var peers = new Argument<string[]>("peer")
         {
-            Description = "Peer ids of nodes or clients; 'ww auth list' shows them. [default: all members and running nodes]",
+            Description =
+                "Peer ids of nodes or clients, as in 'ww auth list', or names of members. [default: all members and running nodes]",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var clients = new Option<bool>("--clients")
@@ -40,19 +41,22 @@ internal static class RenewCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var named = Array.ConvertAll(parsed.GetValue(peers) ?? [], ParsePeer);
+                var named = Array.ConvertAll(parsed.GetValue(peers) ?? [], NamedPeer.Parse);
                 using var authority = IdentityFile.Load(parsed.GetValue(key)!);
+                var ledger = new AuthorityLedger(parsed.GetValue(key)!);
+                ledger.WarnIfReplaced();
                 var connector = connect.Read(parsed).AsAuthority(authority);
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
                 var renewal = new CertificateRenewal(client, connector.Timeout);
                 var holders = await renewal.ListAsync(cancellationToken).ConfigureAwait(false);
 
                 var now = TimeProvider.System.GetUtcNow();
-                var ledger = new AuthorityLedger(parsed.GetValue(key)!);
                 var signer = new RenewalSigner(authority, connector.Namespace, ledger, now.AddDays(parsed.GetValue(days)));
-                var chosen = Choose(holders, named, parsed.GetValue(clients), now);
+                var nodes = holders.Where(static one => one.IsNode).Select(static one => one.Peer);
+                var chosen = Choose(holders, Array.ConvertAll(named, one => one.Resolve(nodes)), parsed.GetValue(clients), now);
                 var (signed, refused) = signer.Sign(chosen);
-                var outcomes = await renewal.DeliverAsync(signed, holders, cancellationToken).ConfigureAwait(false);
+                var outcomes = await RecordAsync(ledger, signed, renewal.DeliverAsync(signed, holders, cancellationToken))
+                    .ConfigureAwait(false);
                 var certificates = signed.ToDictionary(static one => one.Peer);
                 foreach (var peer in chosen.Select(static one => one.Peer))
                 {
@@ -66,8 +70,17 @@ internal static class RenewCommand
         return command;
     }
 
-    private static PeerId ParsePeer(string text) =>
-        PeerId.TryParse(text, out var peer) ? peer : throw new CommandException($"'{text}' is not a peer id; see 'ww auth list'");
+    /// <summary>The ledger gets each certificate that a node may have taken, also after a timeout.</summary>
+    private static async Task<T> RecordAsync<T>(AuthorityLedger ledger, List<MembershipCertificate> signed, Task<T> delivery)
+    {
+        await ((Task)delivery).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (delivery.Exception?.InnerException is not WetwareException { Reason: FailureReason.Denied })
+        {
+            ledger.Add(signed);
+        }
+
+        return await delivery.ConfigureAwait(false);
+    }
 
     /// <summary>An expired client may have been left to expire, so it must be named.</summary>
     private static List<CertificateHolder> Choose(List<CertificateHolder> holders, PeerId[] named, bool hasClients, DateTimeOffset now) =>

@@ -10,7 +10,7 @@ namespace Wetware.Cli.Access;
 /// </summary>
 /// <param name="authority">The key.</param>
 /// <param name="ns">The cluster's name.</param>
-/// <param name="ledger">What this key and those before it have signed. It gets the new certificates.</param>
+/// <param name="ledger">What this key and those before it have signed.</param>
 /// <param name="end">The expiry of the new certificates.</param>
 internal sealed class RenewalSigner(PeerKey authority, string ns, AuthorityLedger ledger, DateTimeOffset end)
 {
@@ -42,7 +42,6 @@ internal sealed class RenewalSigner(PeerKey authority, string ns, AuthorityLedge
             }
         }
 
-        ledger.Add(signed);
         return (signed, refused);
     }
 }

@@ -4,8 +4,6 @@ using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
-using Wetware.Protocol.Changes;
-using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Cli.Administration;
@@ -52,13 +50,7 @@ internal static class MachineChanges
             var machines = client.Session.Machines;
             var given = parsed.GetRequiredValue(name);
             var machine = await RequestTimeout.WithinAsync(timeout, limit => FindAsync(machines, given, limit), stop);
-            var loss = new Effect(
-                EffectKind.DataLost,
-                ConditionSeverity.Critical,
-                $"machine {given}",
-                $"this deletes the state of machine '{given}' for good"
-            );
-            if (change.Require(parsed, new(machine?.Name == given ? [loss] : [])))
+            if (change.Require(parsed, DryRunClient.OfMachine(given, exists: machine?.Name == given)))
             {
                 var result = await RequestTimeout.WithinAsync(timeout, RemoveAsync, stop);
                 line.Print(

@@ -7,7 +7,6 @@ using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Health;
-using Wetware.Protocol.Members;
 
 namespace Wetware.Cli.Administration;
 
@@ -28,7 +27,7 @@ internal static class MemberCommand
             Add(),
             DepartureCommands.Drain(),
             DepartureCommands.Remove(),
-            Replace(),
+            DepartureCommands.Replace(),
             OfOne("promote", "Make a learner a voter once it has caught up.", static members => members.PromoteAsync),
             OfOne("transfer", "Make a voter the leader.", static members => members.TransferAsync),
         };
@@ -134,59 +133,6 @@ internal static class MemberCommand
 
             await client.Session.Members.AddAsync(id, timeout, stop);
             result.Print(parsed, new { nodeName = NodeName.Of(id), peer = id.ToString() });
-        });
-    }
-
-    private static Command Replace()
-    {
-        var member = new Argument<string?>("member") { Description = Named, Arity = ArgumentArity.ZeroOrOne };
-        var with = new Option<string?>("--with")
-        {
-            Description = "The learner that becomes a voter. [default: one in the zone with the fewest voters]",
-            HelpName = "member",
-        };
-        var dead = new Option<bool>("--dead") { Description = "Replace every dead voter for which there is a running learner." };
-        var command = new Command("replace", "Replace a voter by a learner in one step.") { member, with, dead };
-        var line = ResultLine.ByFlag(command);
-        command.Validators.Add(result =>
-        {
-            if (
-                result.GetValue(dead) == (result.GetValue(member) is not null)
-                || (result.GetValue(dead) && result.GetValue(with) is not null)
-            )
-            {
-                result.AddError("specify a member, with or without --with, or only --dead.");
-            }
-        });
-        return WithClient(command, async (parsed, client, timeout, stop) =>
-        {
-            var members = await client.ListAsync(stop).ConfigureAwait(false);
-            if (parsed.GetValue(dead))
-            {
-                var down = members.Where(static member => member is { Role: MemberRole.Voter, IsLive: false }).ToArray();
-                foreach (var voter in down)
-                {
-                    await client.ReplaceAsync(voter.Node, NodeId.None, timeout, stop).ConfigureAwait(false);
-                    line.Print(parsed, MemberText.Ids(voter), $"replaced {voter.Node}");
-                }
-
-                if (down.Length == 0 && !line.IsJson(parsed))
-                {
-                    Console.WriteLine("no voter is down");
-                }
-
-                return;
-            }
-
-            var replaced = MemberDisplay.Find(members, parsed.GetValue(member)!);
-            if (replaced.Role == MemberRole.Learner)
-            {
-                throw new CommandException($"member {replaced.Node} does not vote, so it cannot be replaced");
-            }
-
-            var substitute = parsed.GetValue(with) is { } named ? MemberDisplay.Find(members, named).Node : NodeId.None;
-            await client.ReplaceAsync(replaced.Node, substitute, timeout, stop).ConfigureAwait(false);
-            line.Print(parsed, MemberText.Ids(replaced));
         });
     }
 

@@ -42,13 +42,27 @@ internal static class RecoverCommand
         command.SetAction(parsed =>
         {
             var (folder, others) = (parsed.GetValue(data)!, parsed.GetValue(with) ?? []);
+            if (others.Contains(""))
+            {
+                throw new Core.WetwareOptionsException("--with needs a folder");
+            }
+
             if (others.Prepend(folder).FirstOrDefault(static one => !Path.Exists(one)) is { } missing)
             {
                 throw new FileNotFoundException(null, missing);
             }
 
             using var recovery = ClusterRecovery.Open(folder, parsed.GetValue(identity), parsed.GetValue(ns)!);
-            Array.ForEach(others, recovery.Include);
+            foreach (
+                var other in others
+                    .Prepend(folder)
+                    .DistinctBy(static one => Path.TrimEndingDirectorySeparator(Path.GetFullPath(one)))
+                    .Skip(1)
+            )
+            {
+                recovery.Include(other);
+            }
+
             var assessment = recovery.Assess();
             if (change.IsDry(parsed))
             {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
@@ -147,8 +148,21 @@ internal static class BlobCommand
         var id = Id();
         var command = new Command("rm", "Delete a blob from all nodes.") { id };
         var result = ResultLine.ByFlag(command);
-        return ConnectOptions.Connected(command, async (parsed, client, _, stop) =>
+        var change = new ChangeOptions(command, result);
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
+            if (
+                !await change.ShowIfDryAsync(
+                    parsed,
+                    limit => client.Session.DryRun.RemoveBlobAsync(parsed.GetValue(id), limit),
+                    timeout,
+                    stop
+                )
+            )
+            {
+                return;
+            }
+
             if (!await client.Session.Blobs.RemoveAsync(parsed.GetValue(id), stop))
             {
                 await Console.Error.WriteLineAsync($"ww: {parsed.GetValue(id)} was not pinned; any cached copies are deleted");

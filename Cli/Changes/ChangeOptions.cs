@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Wetware.AspNetCore.Display;
+using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
 using Wetware.Client;
@@ -29,6 +30,9 @@ internal sealed class ChangeOptions
         }
     }
 
+    /// <summary>The kind of critical effects that the flag does not override; null for none.</summary>
+    public EffectKind? Forbids { get; init; }
+
     public static ConfirmationFlag Force(string what) => new($"Do it even if {what}.", "--force");
 
     public static ConfirmationFlag Yes(string description) => new(description, "--yes", "-y");
@@ -49,6 +53,15 @@ internal sealed class ChangeOptions
         var assessment = await AwaitAsync(parsed, assessing);
         return (assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed)) || Show(parsed, assessment);
     }
+
+    /// <summary>Assesses only for a dry run, so that the deletion itself needs no right to read.</summary>
+    /// <returns>Whether to send the change.</returns>
+    public async Task<bool> ShowIfDryAsync(
+        ParseResult parsed,
+        Func<CancellationToken, Task<Assessment>> assess,
+        TimeSpan timeout,
+        CancellationToken stop
+    ) => !IsDry(parsed) || Show(parsed, await RequestTimeout.WithinAsync(timeout, assess, stop));
 
     /// <inheritdoc cref="Require"/>
     public async Task<bool> RequireAsync(ParseResult parsed, Task<Assessment> assessing) =>
@@ -83,7 +96,11 @@ internal sealed class ChangeOptions
     {
         if (IsDry(parsed))
         {
-            var needs = assessment.IsDangerous && _confirmation is not null ? $"; the change is refused without {_confirmation.Name}" : "";
+            var needs =
+                assessment.Effects.Any(effect => effect.Severity == ConditionSeverity.Critical && effect.Kind == Forbids)
+                    ? "; the change is refused"
+                : assessment.IsDangerous && _confirmation is not null ? $"; the change is refused without {_confirmation.Name}"
+                : "";
             string[] lines = [.. assessment.Effects.Select(Line).DefaultIfEmpty("no effects"), $"nothing was changed{needs}"];
             _result.Print(parsed, AssessmentDisplay.Json(assessment), string.Join(Environment.NewLine, lines));
             return false;

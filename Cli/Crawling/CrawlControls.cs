@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
@@ -15,7 +16,7 @@ internal static class CrawlControls
         crawl.Add(Change("pause", "Stop fetching until the crawl is resumed.", "paused", static crawls => crawls.PauseAsync));
         crawl.Add(Change("resume", "Continue a paused crawl.", "resumed", static crawls => crawls.ResumeAsync));
         crawl.Add(Cancel());
-        crawl.Add(Change("rm", "End a crawl, and remove it with its results.", "removed", static crawls => crawls.DeleteAsync));
+        crawl.Add(Remove());
     }
 
     /// <summary><c>ww cancel</c>, a deprecated name of <c>ww crawl cancel</c>.</summary>
@@ -28,6 +29,23 @@ internal static class CrawlControls
 
     private static Command Cancel() =>
         Change("cancel", "End a crawl, and free its frontier. Its results remain.", "ended", static crawls => crawls.CancelAsync);
+
+    private static Command Remove()
+    {
+        var number = Number();
+        var command = new Command("rm", "End a crawl, and remove it with its results.") { number };
+        var result = ResultLine.ByFlag(command);
+        var change = new ChangeOptions(command, result);
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
+        {
+            var crawl = parsed.GetValue(number);
+            if (await change.ShowIfDryAsync(parsed, limit => client.Session.DryRun.DeleteCrawlAsync(crawl, limit), timeout, stop))
+            {
+                await RequestTimeout.WithinAsync(timeout, limit => client.Session.Crawls.DeleteAsync(crawl, limit), stop);
+                result.Print(parsed, new { crawl, change = "removed" }, $"crawl {crawl} removed");
+            }
+        });
+    }
 
     private static Argument<ulong> Number() => new("crawl") { Description = "The number of a crawl; 'ww crawl ls' lists them." };
 

@@ -28,7 +28,7 @@ internal static class ClusterTables
         var conditions =
             from node in nodes
             from one in Items(node, "conditions")
-            where Text(one, "severity") != "info"
+            where Text(one, "severity") != "info" || Text(one, "kind") == "voterDown"
             select $"{Text(node, "name")}: {Text(one, "severity")}: {Text(one, "message")}. Remedy: {Text(one, "remedy")}";
         IEnumerable<string>[] sections =
         [

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using Wetware.Cli.Changes;
 using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
@@ -87,10 +88,19 @@ internal static class KeyCommand
         var key = Key();
         var command = new Command("rm", "Delete a key.") { key };
         var result = new ResultLine(command);
-        return WithKeys(command, async (parsed, keys, timeout, stop) =>
+        var change = new ChangeOptions(command, result);
+        var placement = SharedOptions.PlacementGroup();
+        command.Add(placement);
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var name = parsed.GetValue(key)!;
-            if (!await keys.DeleteAsync(name, expectedRevision: null, stop).ConfigureAwait(false))
+            var group = new GroupId(parsed.GetValue(placement));
+            if (!await change.ShowIfDryAsync(parsed, limit => client.Session.DryRun.DeleteKeyAsync(name, group, limit), timeout, stop))
+            {
+                return;
+            }
+
+            if (!await client.Session.Keys.In(group).DeleteAsync(name, expectedRevision: null, stop).ConfigureAwait(false))
             {
                 throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
             }

@@ -219,9 +219,15 @@ internal static class QueuesCommand
         var command = new Command("rm", "Delete a queue with its messages and deduplication keys.") { queue };
         var result = new ResultLine(command);
         var change = new ChangeOptions(command, result, Yes());
-        return WithQueues(command, async (parsed, queues, timeout, stop) =>
+        return ConnectOptions.Connected(command, async (parsed, client, timeout, stop) =>
         {
             var name = parsed.GetValue(queue)!;
+            if (!await change.ShowIfDryAsync(parsed, limit => client.Session.DryRun.DeleteQueueAsync(name, limit), timeout, stop))
+            {
+                return;
+            }
+
+            var queues = client.Session.Queues;
             var found = await RequestTimeout
                 .WithinAsync(timeout, limit => queues.FindRemainsAsync(name, limit), stop)
                 .ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
@@ -298,7 +299,8 @@ public sealed class WetwareClient : IAsyncDisposable
             }
             catch (WetwareException failure)
             {
-                last = failure;
+                // That nothing listens at one address says less than the refusal of a node that runs.
+                last = IsAbsent(failure) && !IsAbsent(last) && last.Reason != FailureReason.Invalid ? last : failure;
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
@@ -308,6 +310,9 @@ public sealed class WetwareClient : IAsyncDisposable
         }
 
         throw last;
+
+        static bool IsAbsent(Exception failure) =>
+            failure.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
     }
 
     /// <summary>Closes a connection that is no longer needed, if it is established at all.</summary>

@@ -141,6 +141,7 @@ public sealed class ClusterRecovery : IDisposable
         return new([
             .. RecoveryEffects.OfFolders(_survivors),
             .. RecoveryEffects.OfDamage(this),
+            .. Admission.SecurityGuard.WasClosed(_folder) ? [RecoveryEffects.OfAccess] : Array.Empty<Effect>(),
             .. missing > 0 ? [blobs] : Array.Empty<Effect>(),
             .. OfflineEffects.OfPrograms(_groups.First, Peer),
         ]);

@@ -3,6 +3,7 @@ using Wetware.Host.Admission;
 using Wetware.Host.Membership;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Changes;
+using Wetware.Host.Services.Queues.Recurring;
 
 namespace Wetware.Host;
 
@@ -14,8 +15,17 @@ internal sealed class ChangeLayer
     /// <param name="blobs">The blobs of this node.</param>
     /// <param name="revocations">The revocations of the cluster.</param>
     /// <param name="book">Its policy.</param>
+    /// <param name="recurring">Its recurring publishes.</param>
     /// <param name="programs">The detached programs; null if the node lacks their module.</param>
-    public ChangeLayer(NodeLayers node, IHosts hosts, BlobService blobs, RevocationBook revocations, PolicyBook book, IDependents? programs)
+    public ChangeLayer(
+        NodeLayers node,
+        IHosts hosts,
+        BlobService blobs,
+        RevocationBook revocations,
+        PolicyBook book,
+        RecurringStore recurring,
+        IDependents? programs
+    )
     {
         var (env, access, _, consensus, replication, groups) = node;
         var first = consensus.Group;
@@ -25,6 +35,7 @@ internal sealed class ChangeLayer
         [
             programs ?? new UncheckedPrograms(isLinear => replication.KeysOf("programs", isLinear)),
             new CrawlDependents(replication.KeysOf(ServiceNames.Crawls)),
+            new RecurringDependents(recurring),
             pins,
         ];
         var members = new MemberAssessor(first, groups.Surveyor, all);

@@ -145,7 +145,7 @@ internal sealed class ClusterEntry(
         // Members continue while their cluster is closed node by node.
         if (consensus.Group.Status.Voters.IsEmpty)
         {
-            await access.Guard.RequireOpenAsync(member, limit).ConfigureAwait(false);
+            await access.Guard.RequireJoinAsync(member, access.Policy, limit).ConfigureAwait(false);
         }
 
         await copy.CopyAsync(member, limit).ConfigureAwait(false);

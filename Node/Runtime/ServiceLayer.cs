@@ -87,7 +87,9 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             Modules.Add(module.Create(new(PartsOf(node), hosts, Blobs, this, [.. Modules.Instances])));
         }
 
-        _changes = new(() => new(node, hosts, Blobs, Revocations, Policies, Modules.Instances.OfType<IDependents>().FirstOrDefault()));
+        _changes = new(() =>
+            new(node, hosts, Blobs, Revocations, Policies, _recurring, Modules.Instances.OfType<IDependents>().FirstOrDefault())
+        );
         var services = ListServices();
         var local = new LocalNode(access.Peer, env.Server, env.Options.Namespace, env.Network.ReadHostName(), access.Pool.Gate)
         {

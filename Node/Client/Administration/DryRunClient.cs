@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Multiformats;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Queues;
@@ -34,12 +35,97 @@ public sealed class DryRunClient
     public Task<Assessment> DrainMemberAsync(NodeId member, CancellationToken cancellationToken = default) =>
         AskAsync(change => change.Drain = member.Value, cancellationToken);
 
-    /// <summary>Assesses the purge or deletion of a queue with all its partitions.</summary>
+    /// <summary>Assesses <see cref="MemberClient.ReplaceAsync"/>: who takes the vote, and what stays on a voter that is down.</summary>
+    public Task<Assessment> ReplaceMemberAsync(NodeId member, NodeId with = default, CancellationToken cancellationToken = default) =>
+        AskAsync(
+            change =>
+            {
+                change.Replacement = member.Value;
+                change.With = with.Value;
+            },
+            cancellationToken
+        );
+
+    /// <summary>Assesses <see cref="KeyClient.DeleteAsync"/>. It needs the right to read the key.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="group">Its placement group; by default the first.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<Assessment> DeleteKeyAsync(string key, GroupId group = default, CancellationToken cancellationToken = default) =>
+        await new KeyClient(new QueueClient(_source).Commands, group).GetAsync(key, cancellationToken).ConfigureAwait(false) is { } found
+            ? new([Loss($"key {key}", $"key '{key}' is deleted, with {found.Value.Length} bytes of revision {found.Revision}")])
+            : new([]);
+
+    /// <summary>Assesses <see cref="MessageQueue.RemoveAsync"/> for each offset. It needs the right to read the messages.</summary>
+    public async Task<Assessment> RemoveMessagesAsync(
+        string queue,
+        IEnumerable<ulong> offsets,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var found = await new QueueClient(_source).FindAsync(queue, cancellationToken).ConfigureAwait(false);
+        return await OfMessagesAsync(found, offsets, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Assesses <see cref="BlobClient.RemoveAsync"/>: whether the blob is deleted, or stays pinned for another account.</summary>
+    public Task<Assessment> RemoveBlobAsync(Cid blob, CancellationToken cancellationToken = default) =>
+        _source.CallAsync(
+            async services =>
+            {
+                using var answer = services.Blobs.CheckRemove(blob.Span, cancellationToken);
+                var results = await answer.ConfigureAwait(false);
+                var subject = $"blob {blob}";
+                return new Assessment(
+                    !results.HasPin ? []
+                    : results.StaysPinned
+                        ? [new(EffectKind.Dependent, ConditionSeverity.Info, subject, $"{subject} stays pinned for another account")]
+                    : [Loss(subject, $"{subject} is deleted from all nodes, with {results.Pin.Size} bytes")]
+                );
+            },
+            cancellationToken
+        );
+
+    /// <summary>Assesses <see cref="CrawlClient.DeleteAsync"/>: the results and the waiting URLs that it deletes.</summary>
+    public async Task<Assessment> DeleteCrawlAsync(ulong id, CancellationToken cancellationToken = default)
+    {
+        var crawl = await new CrawlClient(_source).StatusAsync(id, cancellationToken).ConfigureAwait(false);
+        var ends = crawl.HasEnded ? "" : $"ends with {crawl.Waiting} waiting URLs, and ";
+        return new([Loss($"crawl {id}", $"crawl {id} {ends}is deleted with {crawl.Results} results")]);
+    }
+
+    /// <summary>Assesses <see cref="MachineClient.RemoveAsync"/>. The removal of a former name has no effects.</summary>
+    public async Task<Assessment> RemoveMachineAsync(string name, CancellationToken cancellationToken = default) =>
+        OfMachine(
+            name,
+            exists: (await new MachineClient(_source).ListAsync(cancellationToken).ConfigureAwait(false)).Any(one => one.Name == name)
+        );
+
+    /// <summary>Assesses the purge of a queue with all its partitions.</summary>
     public async Task<Assessment> PurgeQueueAsync(string name, CancellationToken cancellationToken = default)
     {
         var queue = await new QueueClient(_source).FindRemainsAsync(name, cancellationToken).ConfigureAwait(false);
         var counts = await Task.WhenAll(queue.Partitions.Select(part => part.StatsAsync(cancellationToken))).ConfigureAwait(false);
         return OfPurge(queue.Name, counts);
+    }
+
+    /// <summary>Assesses the deletion of a queue: its messages, and the recurring publishes that would wait for it.</summary>
+    public async Task<Assessment> DeleteQueueAsync(string name, CancellationToken cancellationToken = default)
+    {
+        var purge = await PurgeQueueAsync(name, cancellationToken).ConfigureAwait(false);
+        var all = await ListRecurringAsync(cancellationToken).ConfigureAwait(false);
+        var waiting =
+            from status in all
+            where status.Definition.Queue == name
+            let recurring = status.Definition.Name
+            select new Effect(
+                EffectKind.Dependent,
+                ConditionSeverity.Warning,
+                $"recurring {recurring}",
+                $"recurring publish '{recurring}' loses its queue"
+            )
+            {
+                Remedy = $"'ww recurring rm {recurring}' ends it",
+            };
+        return new([.. purge.Effects, .. waiting]);
     }
 
     /// <summary>Assesses <see cref="ProgramClient.RemoveAsync"/>: the private folders that it deletes.</summary>
@@ -101,6 +187,73 @@ public sealed class DryRunClient
         }
 
         return new(effects);
+    }
+
+    internal static async Task<Assessment> OfMessagesAsync(MessageQueue queue, IEnumerable<ulong> offsets, CancellationToken stop)
+    {
+        List<Effect> effects = [];
+        foreach (var offset in offsets.Distinct().Order())
+        {
+            effects.AddRange(await OfMessageAsync(queue, offset, stop).ConfigureAwait(false));
+        }
+
+        return new(effects);
+    }
+
+    internal static Assessment OfMachine(string name, bool exists) =>
+        new(
+            exists
+                ?
+                [
+                    new(
+                        EffectKind.DataLost,
+                        ConditionSeverity.Critical,
+                        $"machine {name}",
+                        $"this deletes the state of machine '{name}' for good"
+                    ),
+                ]
+                : []
+        );
+
+    /// <summary>The loss of an item that the caller has named is what the call is for.</summary>
+    private static Effect Loss(string subject, string message) => new(EffectKind.DataLost, ConditionSeverity.Info, subject, message);
+
+    private static async Task<Effect[]> OfMessageAsync(MessageQueue queue, ulong offset, CancellationToken stop)
+    {
+        var subject = $"queue {queue.Name}";
+        var which = $"message {offset} of queue '{queue.Name}'";
+        try
+        {
+            return await queue.PeekAtAsync(offset, stop).ConfigureAwait(false) switch
+            {
+                null => [],
+                { State: MessageState.Leased } =>
+                [
+                    Loss(subject, $"{which} is lost, and a consumer loses its lease") with
+                    {
+                        Severity = ConditionSeverity.Warning,
+                    },
+                ],
+                { } one => [Loss(subject, $"{which} is lost: {one.State.ToString().ToLowerInvariant()}, {one.Payload.Length} bytes")],
+            };
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Storage)
+        {
+            return [new(EffectKind.Unchecked, ConditionSeverity.Info, subject, $"{which} cannot be read: {failure.Message}")];
+        }
+    }
+
+    private async Task<IReadOnlyList<RecurringStatus>> ListRecurringAsync(CancellationToken stop)
+    {
+        try
+        {
+            return await new WetwareSession(_source).Recurring.ListAsync(stop).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Unsupported)
+        {
+            // The node's release has none.
+            return [];
+        }
     }
 
     private async Task<Assessment> ContinueGroupAsync(GroupId id, bool drops, CancellationToken stop)

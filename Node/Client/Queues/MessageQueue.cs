@@ -196,6 +196,17 @@ public sealed class MessageQueue : IMessageQueue
         return reply.Purged > 0;
     }
 
+    /// <summary>Reads the message at an offset, without leasing it; null if there is none.</summary>
+    internal async Task<ScannedMessage?> PeekAtAsync(ulong offset, CancellationToken cancellationToken)
+    {
+        var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
+        var answer = await binding
+            .Commands.QueryAsync(QueueQuery.Scan(binding.Id, offset, count: 1), cancellationToken)
+            .ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, Name);
+        return answer.Entries is [var first, ..] && first.Offset == offset ? first : null;
+    }
+
     /// <summary>Reads messages in the order of their offsets, without leasing them.</summary>
     /// <param name="from">The offset of the first message.</param>
     /// <param name="deadOnly">Whether to return only dead messages, which have used all their attempts.</param>

@@ -21,6 +21,7 @@ internal static class RecurringCodec
         wire.Next = Milliseconds(status.Next);
         wire.Published = (ulong)status.Published;
         wire.Quota = status.Quota ?? -1;
+        wire.SetOwner(status.Owner.Bytes);
         wire.SetProblem(status.Problem);
         return message.ToArray();
     }
@@ -38,6 +39,7 @@ internal static class RecurringCodec
             Next = Date(wire.Next),
             Published = (long)wire.Published,
             Quota = wire.Quota < 0 ? null : wire.Quota,
+            Owner = PeerId.TryFromBytes(wire.Owner.Span, out var owner) ? owner : PeerId.None,
             Problem = NullIfEmpty(wire.Problem.ToString()),
         };
     }

@@ -26,4 +26,7 @@ public sealed record RecurringStatus
 
     /// <summary>The quota of the account that has set it, in bytes; null for none.</summary>
     internal long? Quota { get; init; }
+
+    /// <summary>The account that has set it.</summary>
+    internal Core.PeerId Owner { get; init; }
 }

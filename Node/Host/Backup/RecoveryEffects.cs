@@ -9,6 +9,18 @@ namespace Wetware.Host.Backup;
 /// <summary>What a recovery from some folders loses. No folder knows what the others have received since its own last entry.</summary>
 internal static class RecoveryEffects
 {
+    /// <summary>A lost entry can be one that took rights away.</summary>
+    public static Effect OfAccess { get; } =
+        new(
+            EffectKind.RightGained,
+            ConditionSeverity.Warning,
+            "cluster",
+            "later revocations, rotations and changes of the policy are undone"
+        )
+        {
+            Remedy = "repeat them before clients connect; 'ww auth list' shows the revoked peers",
+        };
+
     /// <summary>Where each folder ends, and from which one each group continues.</summary>
     public static IEnumerable<Effect> OfFolders(IReadOnlyList<SurvivingFolder> folders)
     {

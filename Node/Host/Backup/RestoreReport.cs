@@ -27,6 +27,9 @@ internal sealed record RestoreReport(
     /// <summary>The date of the backup, and what it lacks of programs.</summary>
     public IReadOnlyList<Effect> Gaps { get; init; } = [];
 
+    /// <summary>The recorded authority, and its successors.</summary>
+    public Authorities Authorities { get; init; } = new(Options.Namespace, Recorded.Authority);
+
     public Assessment Assessment => new([.. OfData(), .. OfAccess(), .. Gaps]);
 
     public IEnumerable<string> Warnings =>
@@ -38,12 +41,15 @@ internal sealed record RestoreReport(
 
     private SecurityRecord Given => SecurityRecord.Of(Options);
 
-    private string AccessOption => Recorded.Authority.IsNone ? "its --authority or --allow" : $"--authority {Recorded.Authority}";
+    private string AccessOption => Recorded.Authority.IsNone ? "its --authority or --allow" : $"--authority {Authorities.Newest}";
 
     private bool LacksAccessOption => Recorded.IsClosed && !Options.Open && (!Given.IsClosed || HasOtherAuthority);
 
     private bool HasOtherAuthority =>
-        !Recorded.Authority.IsNone && Recorded.Authority != Given.Authority && !Options.DropSecurity.Contains(SecurityGuard.Authority);
+        !Recorded.Authority.IsNone
+        && Recorded.Authority != Given.Authority
+        && Authorities.IndexOf(Given.Authority) < 0
+        && !Options.DropSecurity.Contains(SecurityGuard.Authority);
 
     private static Effect Access(ConditionSeverity severity, string message) => new(EffectKind.RightGained, severity, "cluster", message);
 

@@ -152,6 +152,7 @@ public static class Restorer
         var date = OfflineEffects.Describe(groups.All.Values.Max(OfflineEffects.DateOf));
         return new(readers[^1].Metadata.Index.Value, RestoredBlobs.CountMissing(groups.First, isHeld), damage, recorded, options)
         {
+            Authorities = SecurityBook.ReadAuthorities(query => groups.First.Machine.Ask(query), options.Namespace, recorded.Authority),
             Gaps =
             [
                 new(

@@ -28,6 +28,7 @@ internal sealed class NodePrograms : ModuleInstance, IDependents
     private readonly Lazy<DetachedPrograms> _detached;
     private readonly PrivateFolders _folders;
     private readonly Lazy<ProgramDependents> _dependents;
+    private readonly AttachedProcesses _attached;
     private readonly ModuleContext _node;
 
     public NodePrograms(ProcessOptions options, ModuleContext node)
@@ -41,6 +42,7 @@ internal sealed class NodePrograms : ModuleInstance, IDependents
         _detached = new(AssembleDetached);
         _folders = new(Path.Combine(node.DataFolder, ProgramStore.Service), Options.FolderBytesMax);
         _dependents = new(() => new(node, new(node, _folders)));
+        _attached = new(node, _table);
         _node = node;
         node.Blobs.ProgramHeld += root => Bytecode.Prepare(root);
     }
@@ -79,7 +81,11 @@ internal sealed class NodePrograms : ModuleInstance, IDependents
         await Table.DisposeAsync().ConfigureAwait(false);
     }
 
-    public Task<IEnumerable<Effect>> AssessAsync(NodeLoss loss, CancellationToken stop) => _dependents.Value.AssessAsync(loss, stop);
+    public async Task<IEnumerable<Effect>> AssessAsync(NodeLoss loss, CancellationToken stop)
+    {
+        var both = await Task.WhenAll(_dependents.Value.AssessAsync(loss, stop), _attached.AssessAsync(loss, stop)).ConfigureAwait(false);
+        return both.SelectMany(static effects => effects);
+    }
 
     public Task<IEnumerable<Effect>> AssessAsync(AccessChange change, CancellationToken stop) =>
         _dependents.Value.AssessAsync(change, stop);
@@ -98,6 +104,6 @@ internal sealed class NodePrograms : ModuleInstance, IDependents
         var store = new ProgramStore(_node.OpenKeys(ProgramStore.Service), new(_node.Hosts, _node.Time), _node.Hosts);
         var launcher = new InstanceLauncher(_node, Table, Bytecode, _keeper.Value, _folders);
         var admin = new ProgramAdmin(_node, store, new(_node, store, Bytecode), _names.Value, Options.FolderBytesMax);
-        return new(store, admin, new(_node, store, launcher, _folders), new(_node, _folders));
+        return new(store, admin, new(_node, store, launcher, _folders), new(_node, _folders), _attached);
     }
 }

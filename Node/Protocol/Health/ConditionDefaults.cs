@@ -13,7 +13,7 @@ internal static class ConditionDefaults
             ConditionKind.NoLeader => (ConditionSeverity.Error, "wait for an election; if none ends, run 'ww health --cluster'"),
             ConditionKind.LinkRefused => (
                 ConditionSeverity.Warning,
-                "check the certificates, --namespace and --insecure of both nodes; the member's log has the reason"
+                "check the certificates, revocations, --namespace and --insecure of both nodes; the member's log has the reason"
             ),
             ConditionKind.LinkUnreachable => (
                 ConditionSeverity.Warning,
@@ -25,7 +25,7 @@ internal static class ConditionDefaults
             ),
             ConditionKind.MemberStopped => (
                 ConditionSeverity.Warning,
-                "start the member, or open its port if it runs; only if a majority is gone for good, see docs/operate/recovery.md"
+                "start the member; if it runs, open its port, or kill its process first if that is frozen; only if a majority is gone for good, see docs/operate/recovery.md"
             ),
             ConditionKind.MemberCannotStore => (
                 ConditionSeverity.Warning,

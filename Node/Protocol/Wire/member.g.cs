@@ -3359,8 +3359,11 @@ public static class AdminChange
         /// <summary>The member removal.</summary>
         Removal = 2,
 
-        /// <summary>A member. These two are carried out by `order`.</summary>
+        /// <summary>The member drain.</summary>
         Drain = 3,
+
+        /// <summary>A member. These three are carried out by `order`.</summary>
+        Replacement = 4,
     }
 
     /// <summary>Reads AdminChange. Valid while its message is open.</summary>
@@ -3392,8 +3395,14 @@ public static class AdminChange
         /// <summary>The field removal.</summary>
         public ulong Removal => _raw.GetUInt64(1);
 
-        /// <summary>A member. These two are carried out by `order`.</summary>
+        /// <summary>The field drain.</summary>
         public ulong Drain => _raw.GetUInt64(1);
+
+        /// <summary>A member. These three are carried out by `order`.</summary>
+        public ulong Replacement => _raw.GetUInt64(1);
+
+        /// <summary>For a replacement, as in `MemberOrder`.</summary>
+        public ulong With => _raw.GetUInt64(2);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3485,7 +3494,7 @@ public static class AdminChange
             }
         }
 
-        /// <summary>A member. These two are carried out by `order`.</summary>
+        /// <summary>The field drain.</summary>
         public ulong Drain
         {
             get => _raw.GetUInt64(1);
@@ -3496,14 +3505,32 @@ public static class AdminChange
             }
         }
 
+        /// <summary>A member. These three are carried out by `order`.</summary>
+        public ulong Replacement
+        {
+            get => _raw.GetUInt64(1);
+            set
+            {
+                _raw.SetUInt16(0, 4);
+                _raw.SetUInt64(1, value);
+            }
+        }
+
+        /// <summary>For a replacement, as in `MemberOrder`.</summary>
+        public ulong With
+        {
+            get => _raw.GetUInt64(2);
+            set => _raw.SetUInt64(2, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.AdminChange.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 1)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 1)));
     }
 }
 

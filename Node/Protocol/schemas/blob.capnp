@@ -19,6 +19,9 @@ interface BlobStore {
   settle @5 (root :Data, isRemoved :Bool) -> ();
   # Asks this node to hold a pinned blob, or to delete a removed one. It fails unless the replicated pins say the same.
 
+  checkRemove @6 (root :Data) -> (pin :Entry, staysPinned :Bool);
+  # Fails like `remove`, and changes nothing. `pin` is null if there is none. Releases up to 0.6.3 lack it.
+
   struct Entry {
     root @0 :Data;
     size @1 :UInt64;

@@ -94,8 +94,12 @@ struct AdminChange {
 
     removal @2 :UInt64;
     drain @3 :UInt64;
-    # A member. These two are carried out by `order`.
+    replacement @4 :UInt64;
+    # A member. These three are carried out by `order`.
   }
+
+  with @5 :UInt64;
+  # For a replacement, as in `MemberOrder`.
 }
 
 struct ChangeEffect {

@@ -27,6 +27,14 @@ interface ProgramService @0xd7c41e9b52a3f068 {
   localFolders @6 () -> (folders :List(Folder));
   # Those of all programs on the queried node. It is for operators, and needs no quorum.
 
+  localAttached @7 () -> (processes :List(Attached));
+  # The processes of the queried node that belong to a session, without their children. It is for operators, and needs no quorum.
+
+  struct Attached {
+    pid @0 :UInt32;
+    account @1 :Data;
+  }
+
   struct Folder {
     program @0 :UInt64;
     # The `id` of its `Stored`.

@@ -36,6 +36,9 @@ struct Status {
 
   next @7 :UInt64;
   # Only in answers, because it depends on the rules of the time zone.
+
+  owner @8 :Data;
+  # The peer id of the account that has set it last. It only informs assessments: the leader publishes with its own rights.
 }
 
 struct Change {

@@ -4,6 +4,7 @@ using Wetware.AspNetCore.Display;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Multiformats;
 using Wetware.Core.Text;
 using Wetware.Protocol.Changes;
 
@@ -15,12 +16,22 @@ internal static class ChangeRoutes
     public static void Map(HttpApi api)
     {
         Add("policy", static async (call, dry, stop) => await dry.SetPolicyAsync(await ReadBodyAsync(call, stop), stop));
+        Add("policy/clear", static (_, dry, stop) => dry.SetPolicyAsync("", stop));
         Add("revocation", static async (call, dry, stop) => await dry.RevokeAsync(FromBase64(await ReadBodyAsync(call, stop)), stop));
         Add("members/{member}/remove", static async (call, dry, stop) => await dry.RemoveMemberAsync(await FindAsync(call, stop), stop));
         Add("members/{member}/drain", static async (call, dry, stop) => await dry.DrainMemberAsync(await FindAsync(call, stop), stop));
+        Add("members/{member}/replace", ReplaceAsync);
         Add("groups/{group}/recover", static (call, dry, stop) => dry.RecoverGroupAsync(new(call.Number<ulong>("group")), stop));
         Add("groups/{group}/drop", static (call, dry, stop) => dry.DropGroupAsync(new(call.Number<ulong>("group")), stop));
         Add("queue/purge", static (call, dry, stop) => dry.PurgeQueueAsync(call.Text("name"), stop));
+        Add("queue/delete", static (call, dry, stop) => dry.DeleteQueueAsync(call.Text("name"), stop));
+        Add("queue/drop", static (call, dry, stop) => dry.RemoveMessagesAsync(call.Text("name"), [call.Number<ulong>("offset")], stop));
+        Add("key/delete", static (call, dry, stop) =>
+            dry.DeleteKeyAsync(call.Text("name"), new(call.Value("group", NumberText.Whole<ulong>, "1")), stop)
+        );
+        Add("blob/remove", static (call, dry, stop) => dry.RemoveBlobAsync(call.Value("id", ParseBlob), stop));
+        Add("crawl/delete", static (call, dry, stop) => dry.DeleteCrawlAsync(call.Number<ulong>("id"), stop));
+        Add("machine/remove", static (call, dry, stop) => dry.RemoveMachineAsync(call.Text("name"), stop));
         Add("detached/remove", static (call, dry, stop) => dry.RemoveProgramAsync(call.Text("name"), stop));
         api.Action("/api/members/{member}/remove", RemoveAsync);
 
@@ -46,13 +57,26 @@ internal static class ChangeRoutes
         return $"{member} is no longer a member";
     }
 
+    private static async Task<Assessment> ReplaceAsync(HttpCall call, DryRunClient dry, CancellationToken stop)
+    {
+        var members = await call.Session.Members.ListAsync(stop);
+        var with = call.Text("with", "") is [_, ..] named ? MemberDisplay.Find(members, named).Node : NodeId.None;
+        return await dry.ReplaceMemberAsync(MemberDisplay.Find(members, call.Text("member")).Node, with, stop);
+    }
+
+    private static Cid ParseBlob(string text) =>
+        Cid.TryParse(text, out var cid)
+            ? cid
+            : throw new WetwareException(FailureReason.Invalid, "the parameter 'id' is not the id of a blob");
+
     private static async Task<NodeId> FindAsync(HttpCall call, CancellationToken stop) =>
         MemberDisplay.Find(await call.Session.Members.ListAsync(stop), call.Text("member")).Node;
 
     private static async Task<string> ReadBodyAsync(HttpCall call, CancellationToken stop)
     {
         using var reader = new StreamReader(call.Context.Request.Body, leaveOpen: true);
-        return await reader.ReadToEndAsync(stop);
+        var body = await reader.ReadToEndAsync(stop);
+        return string.IsNullOrWhiteSpace(body) ? throw new WetwareException(FailureReason.Invalid, "the body is empty") : body;
     }
 
     private static byte[] FromBase64(string text) =>

@@ -30,6 +30,8 @@ internal sealed class CertificateCensus(ClusterAdmission admission, CertificateW
 
     public bool IsMember(PeerId peer) => peer == own.Peer || isMember(peer);
 
+    public bool IsRevoked(PeerId peer) => admission.Authorities.IsRevoked(peer);
+
     /// <summary>Notes that this node acts for an account that is not connected.</summary>
     public void NoteAccount(MembershipCertificate? certificate)
     {

@@ -32,6 +32,12 @@ internal static partial class Log
     [LoggerMessage(94, LogLevel.Error, "the new policy is invalid, so the last one still applies: {Reason}")]
     public static partial void PolicyInvalid(ILogger logger, string reason);
 
+    [LoggerMessage(6582, LogLevel.Warning, "{File} has no section for these peers of the allow list, so they have all rights: {Peers}")]
+    public static partial void PeersUnrestricted(ILogger logger, string file, string peers);
+
+    [LoggerMessage(6583, LogLevel.Warning, "{File} was not compared with the policy of a member: {Reason}")]
+    public static partial void PolicyNotCompared(ILogger logger, string file, string reason);
+
     [LoggerMessage(95, LogLevel.Information, "the authority has another key: {Peer} can sign certificates too")]
     public static partial void Succeeded(ILogger logger, string peer);
 

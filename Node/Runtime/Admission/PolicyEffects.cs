@@ -1,3 +1,4 @@
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Changes;
@@ -8,6 +9,9 @@ namespace Wetware.Host.Admission;
 /// <summary>Says who gains or loses which right by a change of the policy.</summary>
 internal static class PolicyEffects
 {
+    /// <summary>The services beside the queues that store data. Applications grant them to anyone, so that needs no confirmation.</summary>
+    private static readonly string[] s_withData = [ServiceNames.Machines, ServiceNames.Blobs, ServiceNames.Detach];
+
     /// <param name="before">The current policy; null for none.</param>
     /// <param name="after">The new policy; null for none.</param>
     /// <param name="listed">The peers that need no certificate.</param>
@@ -39,7 +43,13 @@ internal static class PolicyEffects
             var who = section == ClusterPolicy.Anyone ? "a client without a section" : $"[{section}]";
             if (GrantDifference.Beyond(next, old, services) is [_, ..] gained)
             {
-                yield return new(EffectKind.RightGained, ConditionSeverity.Info, subject, $"{who} gains {string.Join(", ", gained)}");
+                var isWide = section == ClusterPolicy.Anyone && gained.Exists(static right => s_withData.Contains(right.Split('.')[0]));
+                yield return new(
+                    EffectKind.RightGained,
+                    isWide ? ConditionSeverity.Warning : ConditionSeverity.Info,
+                    subject,
+                    $"{who} gains {string.Join(", ", gained)}"
+                );
             }
 
             if (GrantDifference.Beyond(old, next, services) is [_, ..] lost)
@@ -49,7 +59,7 @@ internal static class PolicyEffects
 
             var oldLimits = GrantDifference.LimitsOf(old);
             var nextLimits = GrantDifference.LimitsOf(next);
-            foreach (var limit in oldLimits.Except(nextLimits).Where(_ => !next.IsNone))
+            foreach (var limit in oldLimits.Except(nextLimits).Where(limit => next.Includes(limit.Split('.')[0])))
             {
                 yield return new(EffectKind.RightGained, ConditionSeverity.Info, subject, $"{who} no longer has the limit {limit}");
             }

@@ -54,12 +54,12 @@ internal sealed class PolicyReader
     public static ClusterPolicy Read(string text, string source, IReadOnlyCollection<string> services, bool isStored = false) =>
         new(source, text, ReadGrants(text, source, services, isStored).ToDictionary(one => one.Key, one => SessionGrant.Parse(one.Value)));
 
-    /// <summary>Refuses a policy of only white space, which is what a failed template or download leaves.</summary>
+    /// <summary>Refuses a policy without a section, which is what a failed template or download leaves.</summary>
     /// <exception cref="WetwareOptionsException">It is empty.</exception>
     public static ClusterPolicy RequireContent(ClusterPolicy policy) =>
-        string.IsNullOrWhiteSpace(policy.Text)
+        policy.Count == 0
             ? throw new WetwareOptionsException(
-                $"{policy.Source} is empty; a policy that grants nothing has the line [anyone], and 'ww policy clear --open' removes a policy"
+                $"{policy.Source} is empty, or has only comments; a policy that grants nothing has the line [anyone], and 'ww policy clear --open' removes a policy"
             )
             : policy;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Host.Storage;
 using Wetware.Protocol;
@@ -21,6 +22,7 @@ internal sealed class PolicyWatch
     private readonly ILogger _logger;
     private readonly string[] _ownServices;
     private readonly RestrictedPeers _restricted;
+    private readonly bool _guardsSections;
     private readonly Lock _gate = new();
     private FileStamp _stamp;
     private bool _isReloadDue;
@@ -47,9 +49,16 @@ internal sealed class PolicyWatch
             // An empty file grants nothing to clients with certificates, but would leave all rights to each listed peer.
             var policy = PolicyReader.ReadFile(_file, _services);
             rules.Adopt(rules.Listed.Count > 0 ? PolicyReader.RequireContent(policy) : policy);
-            if (!options.DropSecurity.Contains(SecurityGuard.Policy))
+            _guardsSections = rules.Listed.Count > 0 && !options.DropSecurity.Contains(SecurityGuard.Policy);
+            if (_guardsSections)
             {
-                _restricted.Require(policy);
+                _restricted.Require(policy, hasAuthority: options.Authority is not null);
+            }
+
+            var trusted = rules.Listed.Where(peer => !policy.Names(peer)).Select(static peer => $"{peer}").Order(StringComparer.Ordinal);
+            if (!folder.WasUsed && string.Join(", ", trusted) is [_, ..] peers)
+            {
+                Log.PeersUnrestricted(logger, _file, peers);
             }
         }
         else if ((_saved = folder.LoadPolicy()) is { } saved)
@@ -130,6 +139,29 @@ internal sealed class PolicyWatch
         }
     }
 
+    /// <summary>Compares the file of a new node with the policy of a member. Returns why the node must not join; otherwise null.</summary>
+    public async Task<WetwareOptionsException?> CompareAsync(RemoteNode member, CancellationToken limit)
+    {
+        if (!_guardsSections)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var answer = member.Session.Wire.Members.Policy(limit);
+            var text = (await answer.ConfigureAwait(false)).Text.ToString();
+            var theirs = PolicyReader.Read(text, $"the policy of member {NodeName.Of(member.Peer)}", _services, isStored: true);
+            return _restricted.Compare(_rules.Policy!, theirs);
+        }
+        catch (WetwareException failure) when (failure is WetwareOptionsException or { Reason: FailureReason.Denied })
+        {
+            // The member has other services than this node, or does not tell it.
+            Log.PolicyNotCompared(_logger, _file!, failure.Message);
+            return null;
+        }
+    }
+
     /// <summary>Makes the next check read the file, even if it seems unchanged. Safe for concurrent use.</summary>
     public void Reload() => Volatile.Write(ref _isReloadDue, true);
 
@@ -141,10 +173,10 @@ internal sealed class PolicyWatch
     public ClusterPolicy? Check(string text, int level)
     {
         var grants = PolicyReader
-            .ReadGrants(text, Source, _services, isStored: false)
+            .ReadGrants(text, "the new policy", _services, isStored: false)
             .Values.SelectMany(static section => section)
             .ToList();
-        var policy = Read(text);
+        var policy = text.Length == 0 ? null : PolicyReader.Read(text, "the new policy", _services);
         foreach (var (service, since) in new[] { (ServiceNames.Http, ClusterLevel.Third), (ServiceNames.Detach, ClusterLevel.Fifth) })
         {
             if (level < since && grants.Exists(grant => grant.Split('.', '=')[0] == service && !_ownServices.Contains(grant)))

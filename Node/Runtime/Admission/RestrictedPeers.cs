@@ -13,18 +13,31 @@ internal sealed class RestrictedPeers(DataFolder folder, IReadOnlySet<PeerId> li
     private string? _saved;
 
     /// <summary>Checks the policy with which the node starts.</summary>
-    /// <exception cref="WetwareOptionsException">A peer has lost its section.</exception>
-    public void Require(ClusterPolicy policy)
+    /// <param name="policy">That of its file.</param>
+    /// <param name="hasAuthority">Whether there can be clients with certificates.</param>
+    /// <exception cref="WetwareOptionsException">A peer has lost its section, or the file ends before the first one.</exception>
+    public void Require(ClusterPolicy policy, bool hasAuthority)
     {
         var known = (_file.ReadText() ?? "").Split('\n', StringSplitOptions.TrimEntries);
-        if (PolicyOpening.FindLostSection(listed.Where(peer => known.Contains(peer.ToString())), policy) is { } opening)
+        var opening = PolicyOpening.FindLostSection(listed.Where(peer => known.Contains(peer.ToString())), policy);
+
+        // A new folder has no record. But [anyone] applies to no listed peer, so a file with no other section can restrict nobody.
+        if (!folder.WasUsed && !hasAuthority && policy.Sections.All(static section => section == ClusterPolicy.Anyone))
         {
-            throw new WetwareOptionsException(
-                $"{policy.Source} may be cut off, and would open the cluster: {opening}. If you intend that, keep the section with "
-                    + "'all = true', or confirm with --drop-security policy"
-            );
+            opening ??= $"it has no section [{ClusterPolicy.Peer}.ID], and a peer in the allow list has all rights unless it has one";
+        }
+
+        if (opening is not null)
+        {
+            throw Refuse(policy, opening);
         }
     }
+
+    /// <summary>Compares the policy of the node's file with one that is in use elsewhere. Returns null if no peer gains all rights.</summary>
+    public WetwareOptionsException? Compare(ClusterPolicy policy, ClusterPolicy? other) =>
+        PolicyOpening.FindLostSection(other, policy, listed) is { } opening
+            ? Refuse(policy, $"{opening}. It has one in {other!.Source}")
+            : null;
 
     /// <summary>Records the policy in use, if the record differs.</summary>
     public void Save(ClusterPolicy policy)
@@ -37,4 +50,10 @@ internal sealed class RestrictedPeers(DataFolder folder, IReadOnlySet<PeerId> li
             _saved = text;
         }
     }
+
+    private static WetwareOptionsException Refuse(ClusterPolicy policy, string opening) =>
+        new(
+            $"{policy.Source} may be cut off, and would open the cluster: {opening}. If you intend that, give the peer a section with "
+                + "'all = true', or confirm with --drop-security policy"
+        );
 }

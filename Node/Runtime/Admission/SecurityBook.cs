@@ -41,6 +41,25 @@ internal sealed class SecurityBook(
                     || ask(QueueQuery.Find(RevocationBook.Queue)).Queue is not null,
             };
 
+    /// <summary>The keys of the authority in a state that does not run, from the recorded one on.</summary>
+    public static Authorities ReadAuthorities(Func<QueueQuery, QueueAnswer> ask, string ns, PeerId recorded)
+    {
+        var authorities = new Authorities(ns, recorded);
+        var queue = recorded.IsNone ? null : ask(QueueQuery.Find(RevocationBook.Queue)).Queue;
+        var next = 0UL;
+        while (queue is { } found && ask(QueueQuery.Scan(found.Id, next, QueueLimits.ScanCountMax)).Entries is [_, ..] page)
+        {
+            foreach (var entry in page)
+            {
+                authorities.Accept(entry.Payload.Span);
+            }
+
+            next = page[^1].Offset + 1;
+        }
+
+        return authorities;
+    }
+
     /// <summary>Passes on the revocations and successions in the state of this replica.</summary>
     public Task ReadStatementsAsync(Authorities authorities) =>
         new RevocationBook(commands, read, authorities, PeerId.None, NullLogger.Instance).ReadAsync(isLinear: false);

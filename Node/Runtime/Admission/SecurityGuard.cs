@@ -47,10 +47,23 @@ internal sealed class SecurityGuard
     /// <summary>The values of <see cref="RuntimeOptions.DropSecurity"/>.</summary>
     public static IReadOnlyList<string> Droppable => [Authority, Policy, HttpLogin];
 
-    /// <summary>Fails if the node is open, and has tried to join a closed cluster.</summary>
+    /// <summary>Fails if the node has tried to join a cluster that it would open.</summary>
     public Task Refused => _refused.Task;
 
     private bool IsOpened => !_now.IsClosed && (_options.Open || _stored?.IsOpened == true);
+
+    /// <summary>Whether the node of a folder has run in a closed cluster. A damaged record counts as that.</summary>
+    public static bool WasClosed(DataFolder folder)
+    {
+        try
+        {
+            return Load(folder)?.IsClosed ?? (folder.HasPolicy || folder.HasRevocations);
+        }
+        catch (StorageException)
+        {
+            return true;
+        }
+    }
 
     /// <summary>Records the options of a restore, and makes the first start read the record in the backup.</summary>
     /// <param name="folder">The restored folder.</param>
@@ -105,14 +118,17 @@ internal sealed class SecurityGuard
     }
 
     /// <summary>
-    /// Asks a member before this node joins with an empty log. Its certificate would admit the node, although it is open.
+    /// Asks a member before this node joins with an empty log. The member would admit it, although it is open or its policy file is cut off.
     /// </summary>
-    /// <exception cref="WetwareException">The cluster is closed. <see cref="Refused"/> has failed.</exception>
-    public async Task RequireOpenAsync(RemoteNode member, CancellationToken limit)
+    /// <exception cref="WetwareException">The node would open the cluster. <see cref="Refused"/> has failed.</exception>
+    public async Task RequireJoinAsync(RemoteNode member, PolicyWatch policy, CancellationToken limit)
     {
-        if (!_now.IsClosed && !IsOpened && await IsClosedAsync(member, limit).ConfigureAwait(false))
+        var refusal =
+            !_now.IsClosed && !IsOpened && await IsClosedAsync(member, limit).ConfigureAwait(false)
+                ? StillClosed($"the cluster of member {member.Peer} is closed")
+                : await policy.CompareAsync(member, limit).ConfigureAwait(false);
+        if (refusal is not null)
         {
-            var refusal = StillClosed($"the cluster of member {member.Peer} is closed");
             _refused.TrySetException(refusal);
             throw new WetwareException(FailureReason.Denied, refusal.Message);
         }

@@ -63,7 +63,7 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
     public IEnumerable<HealthCondition> Read()
     {
         var now = census.Now;
-        return OfOwn(now).Concat(OfMembers(now)).Concat(OfClients(now));
+        return OfOwn(now).Concat(OfMembers(now)).Concat(OfClients(now)).Concat(OfRevoked());
     }
 
     private static bool IsOfExpiredMember(HealthCondition condition) =>
@@ -152,6 +152,32 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
         if (ending.Count > 0)
         {
             yield return new(ConditionKind.CertificateExpiring, default, Describe("member", ending, isPast: false));
+        }
+    }
+
+    private IEnumerable<HealthCondition> OfRevoked()
+    {
+        var topology = first.Topology;
+        foreach (var member in first.Directory.Members.Where(member => census.IsRevoked(member.Peer)).Select(static member => member.Node))
+        {
+            var remedy = $"start a node with a new key and an empty data folder, and run 'ww member remove {member}'";
+            if (member == topology.Node)
+            {
+                yield return new(ConditionKind.NotJoined, new(GroupInfo.First), "the key of this node is revoked")
+                {
+                    Replica = member,
+                    Remedy = remedy,
+                };
+            }
+            else if (topology.Voters.Contains(member))
+            {
+                yield return new(ConditionKind.VoterDown, new(default, $"{member}"), $"voter {member} is revoked, and cannot return")
+                {
+                    Replica = member,
+                    Severity = ConditionSeverity.Warning,
+                    Remedy = remedy,
+                };
+            }
         }
     }
 

@@ -17,6 +17,13 @@ internal static class NoLeaderCauses
     /// <summary>Gives the lack of a leader the remedies of its causes. Advice for another cause can lose data.</summary>
     public static void Advise(List<HealthCondition> conditions)
     {
+        // The other members of a superseded cluster must stay down.
+        var isSuperseded = conditions.Exists(static one => one.Kind == ConditionKind.Superseded && one.Subject.Group == GroupInfo.First);
+        if (isSuperseded)
+        {
+            conditions.RemoveAll(static one => one.Kind == ConditionKind.VoterDown || IsOfLink(one));
+        }
+
         var index = conditions.FindIndex(static one => one.Kind == ConditionKind.NoLeader && one.Subject.Group == GroupInfo.First);
         if (index < 0 || Among(conditions).ToList() is not [var first, ..] causes)
         {
@@ -26,14 +33,36 @@ internal static class NoLeaderCauses
         var remedies = causes.Where(one => RankOf(one) == RankOf(first)).Select(static one => one.Remedy).Distinct(StringComparer.Ordinal);
         conditions[index] = conditions[index] with
         {
-            Message = IsOutsider(first) ? "no leader: this node is not a member of the cluster" : conditions[index].Message + Count(causes),
+            Message =
+                isSuperseded ? "no leader: a recovered cluster has replaced that of this node"
+                : IsOutsider(first) ? "no leader: this node is not a member of the cluster"
+                : conditions[index].Message + Count(causes),
             Remedy = string.Join("; also ", RankOf(first) == DecisiveRank ? remedies.Take(1) : remedies),
         };
+
+        // A removal needs a leader, and a start does not repair every cause.
+        for (var i = 0; i < conditions.Count; i++)
+        {
+            if (
+                conditions[i].Kind == ConditionKind.VoterDown
+                || (conditions[i].Kind == ConditionKind.NotJoined && !IsOutsider(conditions[i]) && RankOf(first) < RankOf(conditions[i]))
+            )
+            {
+                conditions[i] = conditions[i] with { Remedy = "follow the remedy of NoLeader" };
+            }
+        }
     }
 
     /// <summary>Whether a condition says that the cluster does not have this node as a member.</summary>
     public static bool IsOutsider(HealthCondition? condition) =>
         condition is { Kind: ConditionKind.NotJoined } && condition.Replica != NodeId.None;
+
+    private static bool IsOfLink(HealthCondition condition) =>
+        condition.Kind
+            is ConditionKind.LinkRefused
+                or ConditionKind.LinkUnreachable
+                or ConditionKind.LinkLosesLargePackets
+                or ConditionKind.MemberStopped;
 
     /// <summary>Probes show this to callers without a login, so it has no names and no addresses.</summary>
     private static string Count(List<HealthCondition> causes)
@@ -69,8 +98,7 @@ internal static class NoLeaderCauses
             _ when IsOutsider(condition) => DecisiveRank,
             { Kind: ConditionKind.StateDamaged } => condition.Subject.Group == GroupInfo.First ? 1 : null,
             { Kind: ConditionKind.DiskFull or ConditionKind.DiskStalled or ConditionKind.MemberFailed } => 1,
-            { Kind: ConditionKind.LinkRefused or ConditionKind.LinkUnreachable or ConditionKind.LinkLosesLargePackets } => 1,
-            { Kind: ConditionKind.MemberStopped } => 1,
+            _ when IsOfLink(condition) => 1,
             { Kind: ConditionKind.CertificateExpired, Severity: >= ConditionSeverity.Error } => DecisiveRank,
             { Kind: ConditionKind.NotJoined or ConditionKind.OtherCluster } => 2,
             { Kind: ConditionKind.Unreachable } => condition.Replica == NodeId.None ? null : 2,

@@ -6,56 +6,44 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Placement;
 
-/// <summary>What the removal, the drain or the exclusion of members does to the groups, by one survey. It has no clock and does no I/O.</summary>
+/// <summary>What the removal, replacement, drain or exclusion of members does to the groups, by one survey. It has no clock and does no I/O.</summary>
 internal sealed class QuorumEffects(ClusterSurvey survey)
 {
     private const string AddNode = "start another node with --join and an empty data folder";
 
     private ImmutableArray<NodeId> FirstVoters => survey.LatestOf(GroupInfo.First)?.Voters ?? [];
 
-    public IEnumerable<Effect> OfRemoval(NodeId member)
+    public IEnumerable<Effect> OfRemoval(NodeId member) =>
+        FirstVoters.Contains(member) ? OfLostReplicas(member).Prepend(OfLostVote(member)) : OfLostReplicas(member);
+
+    /// <param name="voter">The member that gives up its vote.</param>
+    /// <param name="with">The learner that gets it; <see cref="NodeId.None"/> for any.</param>
+    public IEnumerable<Effect> OfReplacement(NodeId voter, NodeId with)
     {
-        if (FirstVoters.Contains(member))
+        if (!FirstVoters.Contains(voter))
         {
-            yield return OfLostVote(member);
+            return [];
         }
 
-        var planner = PlanWithout(member);
-        foreach (var place in survey.Places.Where(place => place.Wanted.Contains(member)))
+        var learners = survey.Sites.FindAll(site =>
+            !FirstVoters.Contains(site.Node) && (with == NodeId.None ? site.IsOpen : site.Node == with && site.IsUp)
+        );
+        if (learners.Count == 0)
         {
-            var others = place.Wanted.Remove(member);
-            if (others.Count(survey.IsUp) <= place.Wanted.Length / 2)
-            {
-                yield return survey.IsUp(member)
-                    ? Risk(
-                        place.Id,
-                        ConditionSeverity.Warning,
-                        $"needs member {member} until its replica has moved",
-                        "keep the node running"
-                    )
-                    : Risk(
-                        place.Id,
-                        ConditionSeverity.Warning,
-                        $"has no majority without member {member}",
-                        "start it, or see 'ww group recover'"
-                    );
-            }
-
-            if (
-                place.Hosts?.Contains(member) == true
-                && !survey.Sites.Exists(site => site.Node != member && place.Hosts.Contains(site.Node))
-            )
-            {
-                var remedy = "start another node that registers the machine";
-                yield return Risk(place.Id, ConditionSeverity.Warning, $"has the code of its machine only on member {member}", remedy);
-            }
-            else
-            {
-                yield return planner.Drain(place, member) is null
-                    ? Risk(place.Id, ConditionSeverity.Info, $"keeps {others.Length} of its {place.Replicas} replicas", AddNode)
-                    : Move(place.Id, "replica", member);
-            }
+            var why = with == NodeId.None ? "no running learner can take it" : $"member {with} is not a running learner";
+            return [Stay(GroupInfo.First, "vote", voter, why, AddNode)];
         }
+
+        var names = string.Join(" or ", learners.Select(static site => site.Node));
+        var running = FirstVoters.Remove(voter).Count(survey.IsUp) + 1;
+        var fate = survey.IsUp(voter) ? "continues as a learner" : "is no longer a member";
+        var message =
+            $"member {names} takes the vote of member {voter}, which {fate}; {running} of {FirstVoters.Length} voters would be running";
+        return
+        [
+            new(EffectKind.Moved, ConditionSeverity.Info, $"group {GroupInfo.First}", message),
+            .. survey.IsUp(voter) ? [] : OfLostReplicas(voter),
+        ];
     }
 
     /// <summary>What still has to move, and what cannot. It is empty once the member has nothing left.</summary>
@@ -141,6 +129,46 @@ internal sealed class QuorumEffects(ClusterSurvey survey)
         return running == needed && survey.IsUp(member) && !HasSpare(member)
             ? Risk(GroupInfo.First, ConditionSeverity.Warning, $"would tolerate no failure: {count}", AddNode)
             : Risk(GroupInfo.First, ConditionSeverity.Info, $"keeps its majority: {count}", "");
+    }
+
+    private IEnumerable<Effect> OfLostReplicas(NodeId member)
+    {
+        var planner = PlanWithout(member);
+        foreach (var place in survey.Places.Where(place => place.Wanted.Contains(member)))
+        {
+            var others = place.Wanted.Remove(member);
+            if (others.Count(survey.IsUp) <= place.Wanted.Length / 2)
+            {
+                yield return survey.IsUp(member)
+                    ? Risk(
+                        place.Id,
+                        ConditionSeverity.Warning,
+                        $"needs member {member} until its replica has moved",
+                        "keep the node running"
+                    )
+                    : Risk(
+                        place.Id,
+                        ConditionSeverity.Warning,
+                        $"has no majority without member {member}",
+                        "start it, or see 'ww group recover'"
+                    );
+            }
+
+            if (
+                place.Hosts?.Contains(member) == true
+                && !survey.Sites.Exists(site => site.Node != member && place.Hosts.Contains(site.Node))
+            )
+            {
+                var remedy = "start another node that registers the machine";
+                yield return Risk(place.Id, ConditionSeverity.Warning, $"has the code of its machine only on member {member}", remedy);
+            }
+            else
+            {
+                yield return planner.Drain(place, member) is null
+                    ? Risk(place.Id, ConditionSeverity.Info, $"keeps {others.Length} of its {place.Replicas} replicas", AddNode)
+                    : Move(place.Id, "replica", member);
+            }
+        }
     }
 
     private bool HasSpare(NodeId member) =>

@@ -213,6 +213,10 @@ internal static class CertificateDrills
 
         await drill.Session.Programs.RemoveAsync(ServiceLoad.Singleton);
         await drill.Session.Programs.RemoveAsync(ServiceLoad.Each);
+        foreach (var recurring in await drill.Session.Recurring.ListAsync())
+        {
+            await drill.Session.Recurring.RemoveAsync(recurring.Definition.Name);
+        }
 
         async Task RoundAsync(DrillNode victim, bool missesIt, PeerKey? successor, ServiceLoad load)
         {

@@ -128,6 +128,16 @@ internal sealed class ServiceLoad : IAsyncDisposable
         var blob = await session.Blobs.PutAsync(new MemoryStream(session.Account.Peer.Bytes.ToArray()));
         await session.Blobs.PinAsync(blob, 2);
         await session.Services.ProvideAsync(ServiceLocation.AtAnchor(name, $"/{_steady.Peer}/{name}"));
+        var ticks = await session.Queues.OpenAsync($"ticks/{name}");
+        await session.Recurring.SetAsync(
+            new()
+            {
+                Name = name,
+                Queue = ticks.Name,
+                Interval = TimeSpan.FromSeconds(5),
+            }
+        );
+        var ticked = 0UL;
         using var key = IdentityFile.Load(identity);
         var token = $"Bearer {LoginToken.Sign(key, _drill.Options.Namespace, DateTimeOffset.UtcNow.AddDays(1))}";
         _ends.AddRange([client.Closed, process.WaitAsync()]);
@@ -137,6 +147,8 @@ internal sealed class ServiceLoad : IAsyncDisposable
             {
                 byte[] data = [round];
                 Expect.That(held.IsHeld);
+                await Expect.UntilAsync(10, async () => (await ticks.StatsAsync()).Accepted > ticked);
+                ticked = (await ticks.StatsAsync()).Accepted;
                 await channel.SendAsync(data);
                 Expect.Equal(round, (await channel.ReceiveAsync()).Data.Span[0]);
                 await session.Keys.PutAsync(name, data);

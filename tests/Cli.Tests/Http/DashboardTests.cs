@@ -18,8 +18,7 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
     {
         var chromium = Tools.Require("chromium");
         using var playwright = await Playwright.CreateAsync();
-        string[] onlyLoopback = ["--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"];
-        await using var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = onlyLoopback });
+        await using var browser = await LaunchAsync(playwright, chromium);
         var page = await (await browser.NewContextAsync()).NewPageAsync();
         var errors = new ConcurrentQueue<string>();
         page.PageError += (_, error) => errors.Enqueue(error);
@@ -60,6 +59,42 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         served.Node.Kill();
         await page.GetByText("The node does not answer.").WaitForAsync();
         Assert.Empty(errors);
+    }
+
+    [Fact]
+    public async Task The_health_page_shows_each_link_and_disk_and_a_member_that_stops()
+    {
+        var chromium = Tools.Require("chromium");
+        using var folder = new Folder();
+        using var first = new WwNode("a", folder.FullPath);
+        await first.StartAsync(null, "--http", "http://127.0.0.1:0");
+        using var second = new WwNode("b", folder.FullPath, first.Address);
+        await second.StartAsync();
+        await Patience.Until(first.StatusAsync, static status => status is { Voters.Length: 2 }, "two voters");
+
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await LaunchAsync(playwright, chromium);
+        var page = await (await browser.NewContextAsync()).NewPageAsync();
+        var errors = new ConcurrentQueue<string>();
+        page.PageError += (_, error) => errors.Enqueue(error);
+        page.SetDefaultTimeout((float)Patience.Limit.TotalMilliseconds);
+        await page.GotoAsync(first.Http!);
+        await page.GetByRole(AriaRole.Link, new() { Name = "Health" }).PressAsync("Enter");
+        await page.Locator(".card:has-text('Links') td:has-text('ms')").Nth(1).WaitForAsync();
+        Assert.Equal(2, await page.Locator(".card:has-text('Members') td:has-text('free')").CountAsync());
+        Assert.Empty((await page.RunAxe()).Violations.Select(static violation => violation.Help));
+
+        second.Kill();
+        await page.GetByText("stopped: nothing listens").First.WaitForAsync();
+        await page.Locator(".card:has-text('Conditions') tr:has-text('no leader'):has-text('start the member')").First.WaitForAsync();
+        Assert.Empty((await page.RunAxe()).Violations.Select(static violation => violation.Help));
+        Assert.Empty(errors);
+    }
+
+    private static Task<IBrowser> LaunchAsync(IPlaywright playwright, string chromium)
+    {
+        string[] onlyLoopback = ["--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"];
+        return playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = onlyLoopback });
     }
 
     private async Task PausesRecurringAsync(IPage page)

@@ -66,4 +66,57 @@ public sealed class NoQuorumTests
         var answers = await Task.WhenAll(lines.Select(line => web.ExpectAsync(503, line)));
         Assert.All(answers, static answer => Assert.Contains("group 2", answer.Text, StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task A_503_names_only_the_conditions_that_bear_on_its_request()
+    {
+        await using var cluster = await TestCluster.StartAsync(5);
+        var (session, node) = (cluster.Nodes[0].Session, cluster.Nodes[0]);
+        NodeId[] far = [.. cluster.Nodes.Skip(2).Select(static one => one.Groups[0].Node)];
+        await session.Groups.GrowAsync(3, 3, Patience.Limit);
+        foreach (var group in (ulong[])[2, 3])
+        {
+            await session.Groups.MoveAsync(new(group), far, Patience.Limit);
+            await session.Queues.Placed(Client.QueuePlacement.In(new(group))).OpenAsync($"q{group}");
+        }
+
+        // Its function _start traps.
+        var trapping = Convert.FromHexString("0061736d0100000001040160000003020100070a01065f737461727400000a05010300000b");
+        await session.Programs.StartAsync(new("crasher") { Node = $"{node.Peer}" }, trapping);
+        await using var web = await ApiApp.StartAsync(
+            services => services.AddSingleton(node),
+            static app => app.MapWetware(new() { AllowAnonymous = true })
+        );
+        await Task.WhenAll(cluster.Nodes.Skip(3).Select(cluster.KillAsync));
+        await UntilAsync("crasher", "group 2", "group 3");
+        await Task.WhenAll(
+            ExpectAsync("POST /queues/q2/messages x", "group 2", "group 3"),
+            ExpectAsync("POST /queues/q3/receive", "group 3", "group 2"),
+            ExpectAsync("GET /keys/k?placementGroup=3", "group 3", "group 2")
+        );
+
+        await Task.WhenAll(cluster.Nodes.Where(other => other != node).ToList().Select(cluster.KillAsync));
+        await UntilAsync("crasher", "NoLeader");
+        await Task.WhenAll(
+            ExpectAsync("PUT /keys/k x", "leader", "group 2", "group 3"),
+            ExpectAsync("GET /keys/k", "leader", "group 2", "group 3")
+        );
+
+        Task UntilAsync(params string[] parts) =>
+            Patience.Until(
+                () =>
+                    Task.FromResult(
+                        string.Join('\n', node.CheckHealth().Conditions.Select(static one => $"{one.Kind} {one.Subject} {one.Message}"))
+                    ),
+                text => parts.All(text.Contains),
+                string.Join(", ", parts)
+            );
+
+        async Task ExpectAsync(string line, string cause, params string[] others)
+        {
+            var text = (await web.ExpectAsync(503, line)).Text;
+            Assert.Contains(cause, text, StringComparison.Ordinal);
+            Assert.All(others.Append("crasher"), other => Assert.DoesNotContain(other, text, StringComparison.Ordinal));
+        }
+    }
 }

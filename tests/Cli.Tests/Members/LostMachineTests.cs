@@ -46,6 +46,11 @@ public class LostMachineTests
         Assert.Equal(1, refused.Code);
         Assert.Contains("group 1 needs 2 of its 3 voters", refused.Output, StringComparison.Ordinal);
 
+        await Patience.Until(
+            () => Ww.RunAsync(["health", "--cluster", .. join]),
+            static ran => ran.Output.Contains("the next stop loses the majority. Remedy: start it", StringComparison.Ordinal),
+            "the missing voter"
+        );
         trio.Nodes[1].Kill();
         await Patience.Until(() => Ww.RunAsync(["health", .. join]), static ran => ran.Code == 5, "the loss of the leader");
         var shown = await Patience.Until(
@@ -54,6 +59,7 @@ public class LostMachineTests
             "the reason"
         );
         Assert.Equal(5, shown.Code);
+        Assert.DoesNotContain("member remove", shown.Output, StringComparison.Ordinal);
         Assert.Matches(@"voter +no leader +ok, [0-9.]+ \w+ free +none\n", shown.Output);
         Assert.Matches(@"\n\w+ -> \w+: stopped: nothing listens at ", shown.Output);
         Assert.Contains("\"state\":\"stopped\"", (await Ww.RunAsync(["health", "--json", .. join])).Output, StringComparison.Ordinal);

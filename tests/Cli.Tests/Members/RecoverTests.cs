@@ -47,6 +47,12 @@ public class RecoverTests
             "the old member to say why it is not admitted"
         );
         Assert.Equal(2, (await survivor.StatusAsync())!.Voters.Length);
+        var advice = await Patience.Until(
+            () => Ww.RunAsync("health", "--cluster", "--join", old.Address),
+            static ran => ran.Output.Contains("a recovered cluster has replaced", StringComparison.Ordinal),
+            "the advice of the old member"
+        );
+        Assert.DoesNotContain("Remedy: start", advice.Output, StringComparison.Ordinal);
         old.Kill();
         Directory.Delete(old.Data, recursive: true);
         await old.StartAsync(survivor.Address);

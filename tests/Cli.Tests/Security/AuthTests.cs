@@ -26,6 +26,7 @@ public sealed class AuthTests : IDisposable
 
         string[] join = ["--join", node.Address, "--timeout", "30"];
         (await Ww.RunAsync(["ls", .. join])).Refused(3, "it may not let peer");
+        (await Ww.RunAsync(["ls", .. join, "--join", "127.0.0.1:1"])).Refused(3, "it may not let peer");
         Assert.Single((await Ww.RunAsync(["ls", .. join, "--identity", alice])).Succeeded().OutputLines);
 
         var admin = _folder.File("admin.pem");
@@ -75,6 +76,20 @@ public sealed class AuthTests : IDisposable
         Assert.Equal(1, renewed.Code);
         Assert.Contains(renewed.OutputLines, line => line.StartsWith($"{operatorId}  renewed", StringComparison.Ordinal));
         Assert.Contains(renewed.OutputLines, line => line.StartsWith($"{unrecorded}  failed", StringComparison.Ordinal));
+        (await Ww.RunAsync(["auth", "renew", NodeName.Of(PeerId.Parse(node.Peer)), "--key", next, .. join])).Succeeded();
+
+        // The operator forgets --key.
+        var ledger = new AuthorityLedger(key);
+        var recorded = ledger.Read(DateTimeOffset.UtcNow).ToList();
+        (await Ww.RunAsync(["auth", "renew", "--days", "500", "--key", key, .. join])).Complained(1, "was replaced");
+        Assert.Equal(recorded, ledger.Read(DateTimeOffset.UtcNow));
+        (await Ww.RunAsync(["auth", "revoke", authority, "--key", next, "--identity", admin, .. join])).Succeeded();
+        Assert.All(ledger.Read(DateTimeOffset.UtcNow), static entry => Assert.Equal("revoked", entry.State));
+        Assert.Contains(
+            "was revoked",
+            (await Ww.RunAsync("auth", "issue", _folder.File("late.pem"), "--key", key)).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

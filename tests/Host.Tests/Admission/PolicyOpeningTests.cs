@@ -25,7 +25,7 @@ public sealed class PolicyOpeningTests : IDisposable
     [InlineData(null, null, null)]
     [InlineData(null, Tenants, null)]
     [InlineData(null, "[anyone]\nqueues = true", null)]
-    [InlineData(Tenants, "# Nobody has rights.", null)]
+    [InlineData(Tenants, "[anyone]", null)]
     [InlineData(Tenants, "[role.shop]\nall = true", null)]
     [InlineData(Tenants, "[anyone]\nview = true\nmember-admin.read = true\nqueues = { publish = '*', read = 'public/*' }", null)]
     [InlineData("[anyone]\nall = true", "[anyone]\nall = true\n[role.shop]", null)]
@@ -88,6 +88,8 @@ public sealed class PolicyOpeningTests : IDisposable
         Assert.Equal(FailureReason.Conflict, refusal.Reason);
         refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.Forced.SetPolicyAsync(" \n", Limit));
         Assert.Equal(FailureReason.Invalid, refusal.Reason);
+        refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("# Tenants\n", Limit));
+        Assert.Contains("the new policy is empty, or has only comments", refusal.Message, StringComparison.Ordinal);
 
         Assert.True((await node.Session.DryRun.SetPolicyAsync("", Limit)).IsDangerous);
         Assert.False((await node.Session.DryRun.SetPolicyAsync("[anyone]", Limit)).IsDangerous);
@@ -127,6 +129,67 @@ public sealed class PolicyOpeningTests : IDisposable
         refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
         Assert.Contains($"may be cut off, and would open the cluster: it lacks [peer.{peer}]", refusal.Message, StringComparison.Ordinal);
         await using var confirmed = await WetwareNode.StartAsync(options with { DropSecurity = ["policy"] }, cancellationToken: Limit);
+    }
+
+    [Theory]
+    [InlineData("[anyone]")]
+    [InlineData("[anyone]\nview = true\n")]
+    [Simulated]
+    public async Task The_first_start_refuses_a_file_that_ends_before_its_first_peer(string text)
+    {
+        var options = await ListingAsync("one", text, _cluster.Identity("client").Peer);
+        for (var start = 0; start < 2; start++)
+        {
+            var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() =>
+                WetwareNode.StartAsync(options, cancellationToken: Limit)
+            );
+            Assert.Contains("may be cut off, and would open the cluster: it has no section", refusal.Message, StringComparison.Ordinal);
+        }
+
+        var log = new Warnings();
+        await (await WetwareNode.StartAsync(options with { DropSecurity = ["policy"] }, log, Limit)).DisposeAsync();
+        Assert.Contains(log.Lines, line => line.Contains($"they have all rights: {options.Allow[0]}", StringComparison.Ordinal));
+        await using var again = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+    }
+
+    [Fact]
+    [Simulated]
+    public async Task A_new_node_does_not_join_with_a_file_that_lacks_a_section_of_the_member()
+    {
+        PeerId[] peers = [.. ((string[])["shop", "clerk", "one", "two"]).Select(name => _cluster.Identity(name).Peer)];
+        var cut = $"[peer.{peers[0]}]\nview = true\n";
+        var whole = cut + $"[peer.{peers[1]}]\nview = true\n";
+        await using var one = await WetwareNode.StartAsync(await ListingAsync("one", whole, peers), cancellationToken: Limit);
+        for (var start = 0; start < 2; start++)
+        {
+            var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => JoinAsync(cut));
+            Assert.Contains($"it lacks [peer.{peers[1]}]", refusal.Message, StringComparison.Ordinal);
+        }
+
+        await using var two = await JoinAsync(whole);
+
+        async Task<WetwareNode> JoinAsync(string text) =>
+            await WetwareNode.StartAsync(
+                await ListingAsync("two", text, peers) with
+                {
+                    Join = [$"{one.Addresses[0]}"],
+                },
+                cancellationToken: Limit
+            );
+    }
+
+    private async Task<WetwareOptions> ListingAsync(string name, string policy, params PeerId[] listed)
+    {
+        var file = Path.Combine(_cluster.Folder, name + ".toml");
+        await File.WriteAllTextAsync(file, policy, Limit);
+        var folder = Directory.CreateDirectory(Path.Combine(_cluster.Folder, name)).FullName;
+        File.Delete(Path.Combine(folder, "identity.cert"));
+        return new()
+        {
+            Allow = [.. listed.Select(static peer => $"{peer}")],
+            DataFolder = folder,
+            PolicyFile = file,
+        };
     }
 
     private static ClusterPolicy? Read(string? text) => text is null ? null : PolicyReader.Read(text, "test.toml", ServiceNames.All);

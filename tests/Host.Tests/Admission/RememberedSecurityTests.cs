@@ -87,7 +87,7 @@ public sealed class RememberedSecurityTests : IDisposable
 
         using var other = PeerKey.Create();
         var unrelated = Open("restored") with { Authority = other.Peer.ToString() };
-        Assert.Contains($"--authority {Authority}", Restorer.Run(file, unrelated, progress: null).Advice, StringComparison.Ordinal);
+        Assert.Contains($"--authority {next.Peer}", Restorer.Run(file, unrelated, progress: null).Advice, StringComparison.Ordinal);
         await RefusedAsync(unrelated, "--drop-security authority");
         await RunAsync(unrelated with { Authority = next.Peer.ToString() });
     }

@@ -48,22 +48,45 @@ public sealed class AssessmentTests : IDisposable
         await owner.Session.Programs.StartAsync(new("job") { Grants = ["queues"] }, Roms.Load("service"));
         await owner.Session.Blobs.PinAsync(await owner.Session.Blobs.PutAsync(new MemoryStream([1])), 1);
         var crawl = await owner.Session.Crawls.StartAsync(new CrawlRequest(["http://127.0.0.1:9/"]));
+        await owner.Session.Queues.OpenAsync("reports");
+        await owner.Session.Recurring.SetAsync(
+            new()
+            {
+                Name = "daily",
+                Queue = "reports",
+                Cron = "@daily",
+            }
+        );
+        await node.Session.Recurring.SetAsync(
+            new()
+            {
+                Name = "of the node",
+                Queue = "reports",
+                Cron = "@daily",
+            }
+        );
 
         var revocation = await node.Session.DryRun.RevokeAsync(Revoke(peer));
         Assert.Equal(
-            [$"crawl {crawl}", $"peer {peer}", $"peer {peer}", "policy", "program job"],
+            [$"crawl {crawl}", $"peer {peer}", $"peer {peer}", "policy", "program job", "recurring daily"],
             revocation.Effects.Select(Subject).Order()
         );
         Assert.False(revocation.IsDangerous);
         var policy = await node.Session.DryRun.SetPolicyAsync($"[peer.{peer}]\ndetach = true\nprocesses = true");
         Assert.EndsWith("restarts, and its owner loses queues", policy.Effects[0].Message, StringComparison.Ordinal);
+        Assert.Equal("recurring daily", policy.Effects[1].Subject);
+        var keeping = await node.Session.DryRun.SetPolicyAsync($"[peer.{peer}]\nqueues.publish = 'reports'");
+        Assert.DoesNotContain("recurring daily", keeping.Effects.Select(Subject));
 
         // The node, the client and its program all have certificates of the first key.
         using var next = PeerKey.Create();
         await node.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next));
         var end = MembershipCertificate.Revoke(next, "ww", _cluster.Authority.Peer);
         var subjects = (await node.Session.DryRun.RevokeAsync(end)).Effects.Select(Subject).ToHashSet();
-        Assert.Superset(new HashSet<string> { "group 1", $"member {NodeName.Of(node.Peer)}", $"peer {peer}", "program job" }, subjects);
+        Assert.Superset(
+            new HashSet<string> { "group 1", $"member {NodeName.Of(node.Peer)}", $"peer {peer}", "program job", "recurring daily" },
+            subjects
+        );
         await RefusedAsync(node.Session.Members.RevokeAsync(end), "would lose its majority");
         await owner.Session.Keys.PutAsync("still", "admitted"u8.ToArray());
     }
@@ -103,6 +126,102 @@ public sealed class AssessmentTests : IDisposable
     }
 
     [Fact]
+    public async Task A_mistyped_id_a_misspelt_role_and_the_last_operator_are_warnings()
+    {
+        await using var node = await _cluster.StartAsync("one");
+        await node.Session.Members.SetPolicyAsync("[role.shop]\nview = true");
+        var (file, admin) = _cluster.Identity("ops", "admin", "shop");
+        await using var client = await ClosedCluster.ConnectAsync(node, file);
+        var dry = client.Session.DryRun;
+
+        await WarnsAsync(dry.RevokeAsync(Revoke(_cluster.Identity("unseen").Peer)), "the cluster knows no certificate of peer");
+        await WarnsAsync(dry.RevokeAsync(Revoke(admin)), "is the only operator");
+        await WarnsAsync(dry.SetPolicyAsync("[role.shpo]\nview = true"), "no section [role.shop], and 1 known clients");
+
+        static async Task WarnsAsync(Task<Assessment> assessing, string what) =>
+            Assert.Contains(
+                what,
+                Assert.Single((await assessing).Effects, static one => one.Severity > ConditionSeverity.Info).Message,
+                StringComparison.Ordinal
+            );
+    }
+
+    [Fact]
+    public async Task A_revoked_voter_is_a_warning_until_it_is_removed()
+    {
+        await using var one = await _cluster.StartAsync("one");
+        await using var two = await _cluster.StartAsync("two", one);
+        await using var three = await _cluster.StartAsync("three", one);
+        await one.UntilVotersAsync(3);
+        var revoked = three.Groups[0].Node;
+        await one.Session.Members.RevokeAsync(Revoke(three.Peer));
+        await Task.Delay(TimeSpan.FromSeconds(30));
+
+        var down = Assert.Single(two.Conditions, static condition => condition.Kind == ConditionKind.VoterDown);
+        Assert.Equal(ConditionSeverity.Warning, down.Severity);
+        Assert.Contains($"'ww member remove {revoked}'", down.Remedy, StringComparison.Ordinal);
+        await one.Session.Members.RemoveAsync(revoked, s_patience);
+        await Eventually.TrueAsync(() => two.Conditions.All(static condition => condition.Kind != ConditionKind.VoterDown));
+    }
+
+    [Fact]
+    public async Task A_restore_after_a_rotation_asks_for_the_new_key()
+    {
+        await using var node = await _cluster.StartAsync("one");
+        using var next = PeerKey.Create();
+        await node.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next));
+        var backup = Path.Combine(_cluster.Folder, "backup");
+        await File.WriteAllBytesAsync(backup, await Deployment.BackUpAsync(node.Session));
+        var options = WetwareOptions.Default with { DataFolder = Path.Combine(_cluster.Folder, "restored") };
+
+        Assert.Contains($"the node does not start without --authority {next.Peer}", Messages(options));
+        foreach (var key in (PeerKey[])[next, _cluster.Authority])
+        {
+            Assert.DoesNotContain(Messages(options with { Authority = $"{key.Peer}" }), static text => text.Contains("does not start"));
+        }
+
+        IEnumerable<string> Messages(WetwareOptions given) =>
+            Restorer.Assess(backup, given).Effects.Select(static effect => effect.Message);
+    }
+
+    [Fact]
+    public async Task A_replacement_names_the_learner_and_what_stays_on_a_dead_voter()
+    {
+        await using var one = await _cluster.StartAsync("one");
+        await using var two = await _cluster.StartAsync("two", one);
+        var three = await _cluster.StartAsync("three", one);
+        await one.UntilVotersAsync(3);
+        var (session, dead) = (one.Session, three.Groups[0].Node);
+        Assert.Equal(EffectKind.NotMoved, Assert.Single((await session.DryRun.ReplaceMemberAsync(dead)).Effects).Kind);
+        await session.Programs.StartAsync(new("store") { FolderBytes = 1 << 20, Node = $"{three.Peer}" }, Roms.Load("service"));
+        await session.Programs.WhenStartedAsync("store");
+        await three.DisposeAsync();
+
+        await using var four = await _cluster.StartAsync("four", one);
+        await Eventually.TrueAsync(() => one.Groups[0].Learners.Length == 1 && four.Groups[0].IsReady);
+        var replacement = await session.DryRun.ReplaceMemberAsync(dead);
+        Assert.Equal(["program store", "group 1"], replacement.Effects.Select(Subject));
+        Assert.StartsWith($"member {four.Groups[0].Node} takes the vote", replacement.Effects[1].Message, StringComparison.Ordinal);
+        Assert.False(replacement.IsDangerous);
+        Assert.Equal(EffectKind.NotMoved, (await session.DryRun.ReplaceMemberAsync(dead, with: two.Groups[0].Node)).Effects[0].Kind);
+    }
+
+    [Fact]
+    public async Task The_removal_of_a_blob_loses_nothing_while_another_account_has_pinned_it()
+    {
+        await using var node = await _cluster.StartAsync("one");
+        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("shop", "shop").File);
+        var blob = await client.Session.Blobs.PutAsync(new MemoryStream([1]));
+        Assert.Empty((await client.Session.DryRun.RemoveBlobAsync(blob)).Effects);
+        await client.Session.Blobs.PinAsync(blob, 1);
+        Assert.Equal(EffectKind.DataLost, Assert.Single((await client.Session.DryRun.RemoveBlobAsync(blob)).Effects).Kind);
+
+        await node.Session.Blobs.PinAsync(blob, 1);
+        Assert.Equal(EffectKind.Dependent, Assert.Single((await client.Session.DryRun.RemoveBlobAsync(blob)).Effects).Kind);
+        Assert.Equal(EffectKind.DataLost, Assert.Single((await node.Session.DryRun.RemoveBlobAsync(blob)).Effects).Kind);
+    }
+
+    [Fact]
     public async Task A_recovery_dates_each_folder_and_refuses_that_of_a_removed_member()
     {
         await using (var one = await _cluster.StartAsync("one"))
@@ -124,6 +243,7 @@ public sealed class AssessmentTests : IDisposable
 
         recovery.Include(Path.Combine(_cluster.Folder, "one"));
         Assert.False(recovery.Assess().IsDangerous);
+        Assert.Single(recovery.Assess().Effects, static effect => effect.Kind == EffectKind.RightGained);
         Assert.Single(recovery.Assess().Effects, static effect => effect.Message.Contains("entries behind", StringComparison.Ordinal));
     }
 

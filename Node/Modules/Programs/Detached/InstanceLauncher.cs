@@ -121,7 +121,11 @@ internal sealed class InstanceLauncher(
         var session = grants.Length > 0 ? node.Accounts.OpenSession(rights) : null;
         var group = new ProcessGroup(
             ProcessTable.Root,
-            new SessionBudget(rights) { Limits = rights.Programs.And(SessionGrant.Parse(program.SessionLimits).Programs) }
+            new SessionBudget(rights)
+            {
+                IsDetached = true,
+                Limits = rights.Programs.And(SessionGrant.Parse(program.SessionLimits).Programs),
+            }
         );
         process = process with
         {

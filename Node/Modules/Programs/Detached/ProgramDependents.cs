@@ -32,7 +32,9 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
             var own = found.FindAll(folder => folder.Program == program.Id);
             if ((runsThere && program.Spec.FolderBytes > 0) || own.Exists(static folder => folder.HasFiles != false))
             {
-                effects.Add(OfFolder(program, loss, isCertain: runsThere || own.Exists(static folder => folder.HasFiles == true)));
+                effects.Add(
+                    OfFolder(program, loss, runsThere, isLeftOver: own.Exists(static folder => folder.HasFiles == true) && !runsThere)
+                );
             }
 
             // A program with an instance on each node has nothing to move.
@@ -84,14 +86,17 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
             .SlotsOf(program)
             .Any(slot => (slot.HasLock ? survey.HolderOf(slot) : slot.Node) == peer && survey.StateOf(slot) is not { IsFinished: true });
 
-    private static Effect OfFolder(StoredProgram program, NodeLoss loss, bool isCertain)
+    private static Effect OfFolder(StoredProgram program, NodeLoss loss, bool runsThere, bool isLeftOver)
     {
         var subject = $"program {program.Name}";
-        var fact = $"member {loss.Name} {(isCertain ? "has" : "may have")} the only copy of a private folder of program '{program.Name}'";
+        var fact =
+            $"member {loss.Name} {(runsThere ? "has" : "may have")} the only copy of a private folder of program '{program.Name}'"
+            + (isLeftOver ? ", which no longer runs there" : "");
+        var path = $"programs/{program.Id:x16}-*";
         var remedy =
-            program.Name == $"raft/{loss.Name}"
-                ? $"move that member of the Raft module first: 'raft.wasm replace {loss.Name}'"
-                : $"copy programs/{program.Id:x16}-* from its data folder to the program's next node, or run 'ww program rm {program.Name}'";
+            program.Name == $"raft/{loss.Name}" ? $"move that member of the Raft module first: 'raft.wasm replace {loss.Name}'"
+            : isLeftOver ? $"once you have copied what you need, delete {path} from that member's data folder"
+            : $"copy {path} from its data folder to another node's, run 'ww program update {program.Name} --at NODE', and delete the old copy";
         return loss.Kind switch
         {
             LossKind.Stop => new(EffectKind.DataLost, ConditionSeverity.Warning, subject, $"{fact}, which is unavailable while it is down")

@@ -105,6 +105,15 @@ internal sealed class ProgramServer(ModuleContext node, Lazy<DetachedPrograms> p
         return ValueTask.CompletedTask;
     }
 
+    public ValueTask LocalAttachedAsync(
+        CallContext<ProgramService.LocalAttachedParams.Reader, ProgramService.LocalAttachedResults.Builder> call
+    )
+    {
+        var attached = caller.IsOperator ? programs.Value.Attached : throw caller.Rights.Denied(ServiceNames.MemberAdmin);
+        attached.WriteOwn(call.Results);
+        return ValueTask.CompletedTask;
+    }
+
     public ValueTask RestrictAsync(CallContext<ProgramService.RestrictParams.Reader, ProgramService.RestrictResults.Builder> call)
     {
         var services = TextList.Read(call.Params.Services, "the list of services", ExceededLimit.Of(Limits.SpecBytesMax));

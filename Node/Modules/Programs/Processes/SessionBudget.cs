@@ -13,6 +13,9 @@ internal sealed class SessionBudget(SessionRights? rights = null)
 
     public PeerId Account => rights?.Account ?? PeerId.None;
 
+    /// <summary>Whether the cluster runs the programs, and not a connected session.</summary>
+    public bool IsDetached { get; init; }
+
     /// <summary>The limits of the account, in addition to those of the node.</summary>
     public ProgramLimits Limits { get; init; } = rights?.Programs ?? ProgramLimits.None;
 

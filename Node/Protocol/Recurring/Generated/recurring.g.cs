@@ -295,6 +295,12 @@ internal static class Status
         /// <summary>Only in answers, because it depends on the rules of the time zone.</summary>
         public ulong Next => _raw.GetUInt64(5);
 
+        /// <summary>Whether owner is set.</summary>
+        public bool HasOwner => _raw.HasPointer(2);
+
+        /// <summary>The peer id of the account that has set it last. It only informs assessments: the leader publishes with its own rights.</summary>
+        public global::Wetware.Capnp.DataReader Owner => _raw.GetPointer(2).GetData();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -389,14 +395,32 @@ internal static class Status
             set => _raw.SetUInt64(5, value);
         }
 
+        /// <summary>Whether owner is set.</summary>
+        public bool HasOwner => _raw.HasPointer(2);
+
+        /// <summary>The peer id of the account that has set it last. It only informs assessments: the leader publishes with its own rights.</summary>
+        public global::Wetware.Capnp.DataBuilder Owner => _raw.GetPointer(2).Get<global::Wetware.Capnp.DataBuilder>();
+
+        /// <summary>Copies bytes into the field.</summary>
+        public void SetOwner(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetData(value);
+
+        /// <summary>Creates new data of zeros.</summary>
+        public global::Wetware.Capnp.DataBuilder InitOwner(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptOwner(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownOwner() => _raw.GetPointer(2).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Recurring.Generated.Status.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 3)));
     }
 }
 

@@ -82,7 +82,7 @@ export const health = {
   render({ nodes, links }) {
     const byEnds = new Map(links.map((one) => [`${one.from} ${one.to}`, one]));
     const linkCell = (one) => (one ? [stateBadge(one.state), one.roundTripMs !== null && small(`${number(one.roundTripMs)} ms`)] : "–");
-    const conditions = nodes.flatMap(({ name, conditions: all }) => all.filter((one) => one.severity !== "info").map((one) => ({ name, ...one })));
+    const conditions = nodes.flatMap(({ name, conditions: all }) => all.filter((one) => one.severity !== "info" || one.kind === "voterDown").map((one) => ({ name, ...one })));
     return [
       links.filter((one) => one.detail).map(({ from, to, state, detail }) => notice(`${from} → ${to}: ${words(state)}: ${detail}`, "bad")),
       table({
@@ -111,7 +111,7 @@ export const health = {
         empty: "No member reports a warning or an error.",
         columns: [
           ["Reported by", (one) => code(one.name)],
-          ["Severity", (one) => badge(one.severity, one.severity === "warning" ? "warn" : "bad")],
+          ["Severity", (one) => badge(one.severity, { info: "", warning: "warn" }[one.severity] ?? "bad")],
           ["Message", (one) => one.message, "long"],
           ["Remedy", (one) => one.remedy, "long"],
         ],

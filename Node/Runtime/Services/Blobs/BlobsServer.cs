@@ -73,6 +73,18 @@ internal sealed class BlobsServer(
         call.Results.WasPinned = wasPinned;
     }
 
+    public async ValueTask CheckRemoveAsync(CallContext<BlobStore.CheckRemoveParams.Reader, BlobStore.CheckRemoveResults.Builder> call)
+    {
+        var root = Check(call.Params.Root.Span, GrantText.Write);
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        var (pin, stays) = await keeper.CheckRemoveAsync(root, rights).ConfigureAwait(false);
+        call.Results.StaysPinned = stays;
+        if (pin is not null)
+        {
+            Write(call.Results.InitPin(), pin);
+        }
+    }
+
     public async ValueTask ListAsync(CallContext<BlobStore.ListParams.Reader, BlobStore.ListResults.Builder> call)
     {
         rights.Require(ServiceNames.Blobs, GrantText.Read, "");
@@ -81,10 +93,7 @@ internal sealed class BlobsServer(
         var list = call.Results.InitPins(pins.Count);
         for (var i = 0; i < pins.Count; i++)
         {
-            var wire = list[i];
-            wire.SetRoot(pins[i].Cid.Span);
-            wire.Size = (ulong)pins[i].Size;
-            wire.Replicas = (uint)pins[i].Replicas;
+            Write(list[i], pins[i]);
         }
     }
 
@@ -94,6 +103,13 @@ internal sealed class BlobsServer(
         rights.Require(ServiceNames.MemberAdmin, GrantText.Change, "");
         var root = Check(call.Params.Root.Span, GrantText.Write);
         await keeper.SettleAsync(root, call.Params.IsRemoved, call.Cancellation).ConfigureAwait(false);
+    }
+
+    private static void Write(BlobStore.Entry.Builder wire, Pin pin)
+    {
+        wire.SetRoot(pin.Cid.Span);
+        wire.Size = (ulong)pin.Size;
+        wire.Replicas = (uint)pin.Replicas;
     }
 
     private Cid Check(ReadOnlySpan<byte> bytes, string action)

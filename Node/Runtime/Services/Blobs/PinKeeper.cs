@@ -40,6 +40,9 @@ internal sealed class PinKeeper : IAsyncDisposable
 
     public Task<List<Pin>> ListAsync() => _book.ListAsync();
 
+    /// <inheritdoc cref="PinStore.CheckRemoveAsync"/>
+    public Task<(Pin? Pin, bool Stays)> CheckRemoveAsync(Cid root, SessionRights rights) => _book.CheckRemoveAsync(root, rights);
+
     /// <summary>Returns the number of holders.</summary>
     public async Task<int> PinAsync(Cid root, int replicas, SessionRights rights, CancellationToken cancellationToken)
     {

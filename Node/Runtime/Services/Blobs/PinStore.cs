@@ -49,22 +49,14 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
     /// <summary>Ends the pin of an account, or for an operator those of all. Returns the pin before; null if there was none.</summary>
     /// <exception cref="WetwareException">Only others have pinned the blob.</exception>
     public Task<Pin?> RemoveAsync(Cid root, SessionRights rights, CancellationToken cancellationToken) =>
-        ChangeAsync(
-            root,
-            rights,
-            old =>
-                Task.FromResult(
-                    old is { IsModule: true } && rights.IsOperator
-                        ? throw new WetwareException(
-                            FailureReason.Conflict,
-                            $"{root} is the module of a detached program; see 'ww program ls'"
-                        )
-                    : old is null || rights.IsOperator ? null
-                    : old.Owners.Remove(Pin.OwnerOf(rights.Account)) ? old
-                    : throw new WetwareException(FailureReason.Denied, $"peer {rights.Account} has not pinned {root}; ask an operator")
-                ),
-            cancellationToken
-        );
+        ChangeAsync(root, rights, old => Task.FromResult(Unpin(old, rights)), cancellationToken);
+
+    /// <summary>Returns a pin, and whether it would outlast <see cref="RemoveAsync"/>. It fails like that method.</summary>
+    public async Task<(Pin? Pin, bool Stays)> CheckRemoveAsync(Cid root, SessionRights rights)
+    {
+        var pin = await FindAsync(root).ConfigureAwait(false);
+        return (pin, Unpin(pin is null ? null : pin with { Owners = new(pin.Owners) }, rights) is { Owners.Count: > 0 });
+    }
 
     /// <summary>Returns the operations that require a blob to be pinned as a module, and that end that pin; null if it is not.</summary>
     public async Task<(QueueOperation Expect, QueueOperation Release)?> FindModuleAsync(Cid root)
@@ -81,6 +73,13 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
             pin.Owners.Count > 0 ? QueueOperation.Put(key, pin.ToBytes()) : QueueOperation.Delete(key)
         );
     }
+
+    private static Pin? Unpin(Pin? old, SessionRights rights) =>
+        old is { IsModule: true } && rights.IsOperator
+            ? throw new WetwareException(FailureReason.Conflict, $"{old.Cid} is the module of a detached program; see 'ww program ls'")
+        : old is null || rights.IsOperator ? null
+        : old.Owners.Remove(Pin.OwnerOf(rights.Account)) ? old
+        : throw new WetwareException(FailureReason.Denied, $"peer {rights.Account} has not pinned {old.Cid}; ask an operator");
 
     private static void Require(Int128 amount, ExceededLimit limit, string refusal)
     {

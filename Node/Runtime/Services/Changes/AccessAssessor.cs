@@ -35,7 +35,11 @@ internal sealed class AccessAssessor(
     {
         var certificates = Collect([holdings.ReadOwn()]);
         var change = new AccessChange([], Compare, "keep its owner's rights in the policy");
-        return new([.. policy.Effects, .. await AskDependentsAsync(change, stop).ConfigureAwait(false)]);
+        return new([
+            .. policy.Effects,
+            .. OfRolesInUse(policy, certificates.Values),
+            .. await AskDependentsAsync(change, stop).ConfigureAwait(false),
+        ]);
 
         (SessionGrant, SessionGrant) Compare(PeerId account, ReadOnlyMemory<byte> stored)
         {
@@ -79,6 +83,20 @@ internal sealed class AccessAssessor(
     private static Effect Depends(ConditionSeverity severity, string subject, string message, string remedy) =>
         new(EffectKind.Dependent, severity, subject, message) { Remedy = remedy };
 
+    /// <summary>A section that vanishes while clients have its role was more likely cut off or misspelt than retired.</summary>
+    private static IEnumerable<Effect> OfRolesInUse(PolicyChange policy, IEnumerable<MembershipCertificate> known) =>
+        from certificate in known
+        from role in certificate.Roles
+        let section = $"{ClusterPolicy.Role}.{role}"
+        where policy.Before?.Sections.Contains(section) == true && policy.After?.Sections.Contains(section) == false
+        group certificate by role into same
+        select new Effect(
+            EffectKind.RightLost,
+            ConditionSeverity.Warning,
+            $"role {same.Key}",
+            $"the new policy has no section [{ClusterPolicy.Role}.{same.Key}], and {same.Count()} known clients have that role"
+        );
+
     private static IEnumerable<Effect> OfRotation(Statement succession, ClusterSurvey survey)
     {
         var old = succession.Signer;
@@ -107,10 +125,16 @@ internal sealed class AccessAssessor(
         var survey = await surveyor.TakeAsync(isLinear: false, stop).ConfigureAwait(false);
         var remedy =
             $"first replace and remove the member: 'ww member drain {NodeName.Of(peer)}', then 'ww member remove {NodeName.Of(peer)}'";
-        effects.AddRange(new QuorumEffects(survey).OfExclusion(node => MemberInfo.IsOf(node, peer), remedy));
+        var afterwards = $"it cannot return, so start a node with a new key, and run 'ww member remove {NodeName.Of(peer)}'";
+        effects.AddRange(
+            new QuorumEffects(survey)
+                .OfExclusion(node => MemberInfo.IsOf(node, peer), remedy)
+                .Select(static one => one.Severity == ConditionSeverity.Critical ? one : one with { Remedy = "" })
+        );
+        effects.AddRange(OfHolder(peer));
         foreach (var member in first.Directory.Members.Where(member => member.Peer == peer))
         {
-            effects.Add(Depends(ConditionSeverity.Warning, $"member {member.Node}", $"member {member.Node} has this key", remedy));
+            effects.Add(Depends(ConditionSeverity.Warning, $"member {member.Node}", $"member {member.Node} has this key", afterwards));
             effects.AddRange(await members.AskDependentsAsync(member.Node, LossKind.Removal, stop).ConfigureAwait(false));
         }
 
@@ -127,6 +151,33 @@ internal sealed class AccessAssessor(
 
         var change = new AccessChange([peer], (account, _) => (SessionGrant.All, account == peer ? SessionGrant.None : SessionGrant.All));
         return [.. effects, .. await AskDependentsAsync(change, stop).ConfigureAwait(false)];
+    }
+
+    /// <summary>A mistyped id can be revoked like any other, and the real key then keeps its access.</summary>
+    private IEnumerable<Effect> OfHolder(PeerId peer)
+    {
+        var subject = $"peer {peer}";
+        var isNamed =
+            first.Directory.Members.Any(member => member.Peer == peer)
+            || admission.Rules.Listed.Contains(peer)
+            || admission.Rules.Policy?.Names(peer) == true;
+        if (!isNamed && admission.CertificateOf(peer) is null)
+        {
+            yield return new(EffectKind.Unchecked, ConditionSeverity.Warning, subject, $"the cluster knows no certificate of peer {peer}")
+            {
+                Remedy = "compare the id with 'ww auth list'",
+            };
+        }
+
+        var now = time.GetUtcNow();
+        var operators = admission.Certificates.Where(one =>
+            one.End >= now && one.Peer != one.Issuer && one.Roles.Contains(MembershipCertificate.AdminRole)
+        );
+        if (operators.Select(static one => one.Peer).SequenceEqual([peer]))
+        {
+            var message = $"peer {peer} is the only operator that the cluster has seen";
+            yield return Depends(ConditionSeverity.Warning, subject, message, "'ww auth issue FILE --role admin' makes another");
+        }
     }
 
     /// <summary>New certificates let the excluded peers in again, so their folders and blobs are not lost.</summary>

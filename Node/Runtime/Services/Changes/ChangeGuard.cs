@@ -104,7 +104,9 @@ internal sealed class ChangeGuard(
                 assessment = new(await members.AskDependentsAsync(member, LossKind.Removal, stop).ConfigureAwait(false));
             }
 
-            return assessment.IsDangerous ? Verdict.Refused(Refusal.Of(assessment, $"--force, {InCode}")) : null;
+            return assessment.IsDangerous
+                ? Verdict.Refused(Refusal.Of(assessment, $"--force, with ?force=true over HTTP, {InCode}"))
+                : null;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -31,6 +31,6 @@ internal sealed class CrawlDependents(ReservedKeys keys) : IDependents
             $"crawl {crawl.Id} of peer {account} {(crawl.HasEnded ? "keeps its results" : "continues")}, and only operators can reach it"
         )
         {
-            Remedy = crawl.HasEnded ? "" : $"'ww cancel {crawl.Id}' ends it",
+            Remedy = crawl.HasEnded ? "" : $"'ww crawl cancel {crawl.Id}' ends it",
         };
 }

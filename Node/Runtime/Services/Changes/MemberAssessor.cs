@@ -8,7 +8,7 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Services.Changes;
 
-/// <summary>Assesses the stop, the drain and the removal of a member. It also answers without a leader. Safe for concurrent use.</summary>
+/// <summary>Assesses the stop, drain, replacement and removal of a member. It also answers without a leader. Safe for concurrent use.</summary>
 internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IReadOnlyList<IDependents> dependents)
 {
     /// <param name="member">The member.</param>
@@ -40,6 +40,23 @@ internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IR
         var groups = new QuorumEffects(await SurveyAsync(member, stop).ConfigureAwait(false));
         var others = await AskDependentsAsync(member, kind, stop).ConfigureAwait(false);
         return new([.. kind == LossKind.Drain ? groups.OfDrain(member) : groups.OfRemoval(member), .. others]);
+    }
+
+    /// <summary>
+    /// A replaced voter that runs returns as a learner, with all that it has. One that is down can return too, so a replacement destroys
+    /// nothing, and needs no confirmation. What is only on that node stays unavailable.
+    /// </summary>
+    /// <exception cref="WetwareException">There is no such member.</exception>
+    public async Task<Assessment> AssessReplacementAsync(NodeId voter, NodeId with, CancellationToken stop)
+    {
+        var survey = await SurveyAsync(voter, stop).ConfigureAwait(false);
+        var others = survey.IsUp(voter) ? [] : await AskDependentsAsync(voter, LossKind.Removal, stop).ConfigureAwait(false);
+        return new([
+            .. new QuorumEffects(survey).OfReplacement(voter, with),
+            .. others.Select(static one =>
+                one.Severity == ConditionSeverity.Critical ? one with { Severity = ConditionSeverity.Warning } : one
+            ),
+        ]);
     }
 
     /// <summary>The effects on all but the groups.</summary>

@@ -77,6 +77,7 @@ internal sealed class MemberAdminServer(
             AdminChange.Which.Statement => guard.Access.AssessAsync(change.Statement.Memory, stop),
             AdminChange.Which.Removal => guard.Members.AssessAsync(new(change.Removal), LossKind.Removal, stop),
             AdminChange.Which.Drain => guard.Members.AssessAsync(new(change.Drain), LossKind.Drain, stop),
+            AdminChange.Which.Replacement => guard.Members.AssessReplacementAsync(new(change.Replacement), new(change.With), stop),
             _ => throw new WetwareException(FailureReason.Unsupported, "this node does not know that change"),
         };
         var assessment = await assessing.ConfigureAwait(false);

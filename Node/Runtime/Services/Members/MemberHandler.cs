@@ -76,11 +76,13 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
                 .Loop.Groups.All.Select(static group => group.Topology.Voters)
                 .Where(voters => voters.Contains(member))
                 .ToList();
-            if (groups.Count > 0)
+            // The certificates report a voter that is revoked.
+            if (groups.Count > 0 && !(first.Directory.Find(member) is { } known && consensus.Census.IsRevoked(known.Peer)))
             {
                 // Three copies look as if they could lose one, but not if they are the rest of five.
-                var isFragile = groups.Exists(voters => voters.Length > 3 && voters.Except(down).Count() == (voters.Length / 2) + 1);
-                var risk = isFragile ? ", and the next stop loses the majority" : "";
+                var bare = groups.FindAll(voters => voters.Except(down).Count() == (voters.Length / 2) + 1);
+                var isFragile = bare.Exists(static voters => voters.Length > 3);
+                var risk = bare.Count > 0 ? ", and the next stop loses the majority" : "";
                 yield return new(ConditionKind.VoterDown, default, $"voter {member} is not among the running nodes{risk}")
                 {
                     Replica = member,

@@ -114,7 +114,12 @@ internal sealed class RecurringHandler(RecurringStore store, SessionRights right
         Require(wanted, GrantText.Manage);
         Require(wanted, GrantText.Publish);
         Require(old?.Definition ?? wanted, GrantText.Manage);
-        var status = (old ?? new() { Definition = wanted }) with { Definition = wanted, Quota = rights.QueueBytesMax };
+        var status = (old ?? new() { Definition = wanted }) with
+        {
+            Definition = wanted,
+            Quota = rights.QueueBytesMax,
+            Owner = rights.Account,
+        };
         return
             old?.Definition is { } before
             && (before.Cron, before.Interval, before.TimeZone) == (wanted.Cron, wanted.Interval, wanted.TimeZone)
