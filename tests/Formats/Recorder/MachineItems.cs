@@ -11,17 +11,24 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
 {
     private const string Name = "fixture";
 
+    /// <summary>The first byte of a command that publishes with options, to the queue whose name follows.</summary>
+    private const byte WithOptions = 1;
+
     private string _text = "";
 
     public static MachineRegistration Registration { get; } =
         new(Name, static () => new MachineItems()) { IdempotencyKeyLifetime = TimeSpan.FromDays(365) };
 
-    /// <summary>Executes a command, and waits until its message has arrived.</summary>
+    /// <summary>Executes two commands, and waits until their messages have arrived.</summary>
     public static async Task WriteAsync(WetwareSession session, string prefix, CancellationToken limit)
     {
         var queue = await session.Queues.OpenAsync($"{prefix}/published", default, limit);
         await session.Machines.Get(Name).ExecuteAsync(Encoding.UTF8.GetBytes(prefix), idempotencyKey: prefix, limit);
         await queue.FollowAsync(cancellationToken: limit).FirstAsync(limit);
+
+        var other = await session.Queues.OpenAsync($"{prefix}/with-options", default, limit);
+        await session.Machines.Get(Name).ExecuteAsync((byte[])[WithOptions, .. Utf8(other.Name)], limit);
+        await Polling.UntilAsync(async () => (await other.StatsAsync(limit)).Accepted == 2);
     }
 
     /// <summary>Executes a command as another account than the node's, so that its idempotency key has an alias.</summary>
@@ -72,6 +79,20 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
     {
         if (command is [0, ..])
         {
+            return;
+        }
+
+        if (command is [WithOptions, .. var queue])
+        {
+            var options = new PublishOptions
+            {
+                Headers = new Dictionary<string, string>(StringComparer.Ordinal) { ["trace"] = "machine" },
+                Group = "customer",
+                Priority = 3,
+                TimeToLive = TimeSpan.FromDays(45 * 365),
+            };
+            context.Publish(Encoding.UTF8.GetString(queue), "later"u8, options with { Group = null, Delay = TimeSpan.FromDays(40 * 365) });
+            context.Publish(Encoding.UTF8.GetString(queue), "grouped"u8, options);
             return;
         }
 

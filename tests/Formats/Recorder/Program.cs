@@ -79,6 +79,10 @@ Save(
     "backup-served",
     await ServedItems.ListAsync(FixtureClock.Ignore(ServedItems.Options(restored)), hasBlobs: ItemText.FormatOf(data) > 3, limit)
 );
+var access = Directory.CreateDirectory(Path.Combine(scratch, "access")).FullName;
+await AccessItems.WriteAsync(access, limit);
+FixtureArchive.Pack(access, Path.Combine(fixture, "access.tar.br"));
+Save("access-served", await AccessItems.ListAsync(access, limit));
 Directory.Delete(scratch, recursive: true);
 Console.WriteLine($"recorded {fixture}");
 

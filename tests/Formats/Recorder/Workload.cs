@@ -306,7 +306,16 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
                 IgnoreRobotsTags = true,
             },
         };
-        foreach (var request in (CrawlRequest[])[check, scrape])
+        var queried = scrape with
+        {
+            Extract = new()
+            {
+                Fields = [new("path", "title::re(page (.*))"), new("json", "title::json($.absent)")],
+                Parts = PageParts.Markdown,
+                Favor = ContentFavor.Recall,
+            },
+        };
+        foreach (var request in (CrawlRequest[])[check, scrape, queried])
         {
             var done = await session.Crawls.StartAsync(request, limit);
             await UntilAsync(async () => await session.Crawls.StatusAsync(done, limit) is { HasEnded: true });

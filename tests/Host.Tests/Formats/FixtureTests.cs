@@ -17,6 +17,8 @@ public sealed class FixtureTests : IDisposable
     /// <summary>Format 2 is migrated, and has its own tests.</summary>
     public static TheoryData<int> Formats => [.. Fixture.Formats.Where(static format => format > 2)];
 
+    public static TheoryData<int> FormatsWithAccess => [.. Fixture.Formats.Where(static format => format >= AccessItems.FormatMin)];
+
     public void Dispose() => _limit.Dispose();
 
     [Theory]
@@ -52,6 +54,15 @@ public sealed class FixtureTests : IDisposable
 
         // Backups of format 3 have no blobs.
         Assert.Equal(fixture.Expected("backup-served"), await ServeAsync(restored, hasBlobs: format > 3));
+    }
+
+    [Theory]
+    [MemberData(nameof(FormatsWithAccess))]
+    public async Task A_closed_cluster_remembers_its_certificates_restricted_peers_and_drained_members(int format)
+    {
+        using var fixture = new Fixture(format, "access");
+
+        Assert.Equal(fixture.Expected("access-served"), await AccessItems.ListAsync(fixture.Folder, _limit.Token));
     }
 
     /// <summary>
