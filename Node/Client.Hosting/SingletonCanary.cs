@@ -2,7 +2,6 @@ using System.Reflection;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Core.Threading;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
