@@ -14,13 +14,23 @@ using Wetware.Raft.Log.Files;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>Opens the write-ahead log of a data folder, and writes the initial state of a cluster to an empty one.</summary>
+/// <summary>
+/// Opens the write-ahead log of a data folder, prepares its Raft groups for a start, and writes the first state of a recovered cluster.
+/// </summary>
+/// <remarks>
+/// A stored group starts in three steps: <see cref="RequireSnapshot"/> refuses a log whose beginning is gone, <see cref="Mend"/> settles
+/// what a crash or damage has left, and <see cref="Configure"/> tells the Raft core where to continue.
+/// </remarks>
 internal static class ConsensusStore
 {
     /// <summary>
-    /// The largest entry that is corrected although peers have it. Random damage of it looks like one bit in one of 30,000 cases, which the
-    /// comparison of digests then finds.
+    /// The size of the largest entry in which a flipped bit is corrected if the group has other members. Larger entries are fetched from
+    /// them.
     /// </summary>
+    /// <remarks>
+    /// The checksum has 32 bits, and an entry of 16 KiB has 2^17. So about one in 30,000 cases of heavier damage is mistaken for a single
+    /// flipped bit. The replicas then differ, which the comparison of their digests finds.
+    /// </remarks>
     private const int CorrectedBytesMax = 16 << 10;
 
     private static readonly TimeSpan s_progressEvery = TimeSpan.FromSeconds(2);
@@ -28,7 +38,10 @@ internal static class ConsensusStore
     /// <summary>The suffix of a recovered log's folder until it replaces the old one.</summary>
     public const string Recovered = ".recovered";
 
-    /// <summary>Moves a recovered log to its place, even if a crash has interrupted that before.</summary>
+    /// <summary>
+    /// Renames a recovered log to <paramref name="folder"/> if the old log is gone. A crash may have interrupted the recovery between these
+    /// two steps.
+    /// </summary>
     public static void FinishRecovery(string folder)
     {
         if (!Directory.Exists(folder) && Directory.Exists(folder + Recovered))
@@ -37,7 +50,7 @@ internal static class ConsensusStore
         }
     }
 
-    /// <summary>What the identity of a log has of its namespace.</summary>
+    /// <summary>Returns the hash of a namespace. The log stores it, so that a node of another cluster refuses the folder.</summary>
     public static ulong ClusterOf(string ns) => BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(ns)));
 
     /// <summary>
@@ -90,10 +103,12 @@ internal static class ConsensusStore
         }
     }
 
-    /// <summary>
-    /// Like <see cref="Open"/>, and corrects single flipped bits in entries. No peer may be able to send them: there may be none, or each
-    /// may have a damaged entry of its own, and then none votes.
-    /// </summary>
+    /// <summary>Like <see cref="Open"/>, but also corrects each entry in which a single bit has flipped.</summary>
+    /// <remarks>
+    /// A leader would send a damaged entry again, but there may be no leader. Let node 1 have a flipped bit in entry 11, node 2 in entry
+    /// 12, and node 3 in entry 13. A node with a damaged entry does not campaign, so nobody is elected. A cluster of one node has nobody to
+    /// ask at all.
+    /// </remarks>
     public static WriteAheadLog OpenCorrected(string folder, in PeerId peer, string ns, ILogger logger)
     {
         var log = Open(folder, peer, ns, logger);
@@ -119,7 +134,9 @@ internal static class ConsensusStore
         }
     }
 
-    /// <summary>Finds the damage that has caused a failure; null if there is another cause, such as another version.</summary>
+    /// <summary>
+    /// Returns the damage among the causes of a failure; null if there is none. A log in the format of another release is not damaged.
+    /// </summary>
     public static LogFormatException? DamageIn(Exception? failure) =>
         failure switch
         {
@@ -135,39 +152,30 @@ internal static class ConsensusStore
         group.LatestSnapshot is null && group.StoredLast == LogIndex.Zero && group.HardState.IsEmpty;
 
     /// <summary>
-    /// Prepares a recovered group for the start. Damaged entries are no problem: either a snapshot replaces them, or the node starts before
-    /// them, and its peers send them again. But if the log has lost a vote or the end of the acknowledged entries, the node
-    /// could break its promises, and cannot start. Its peers have all data, which it receives as a new member.
+    /// Prepares a group that was read from the disk for its start. Damaged entries do not prevent the start: either the snapshot replaces
+    /// them, or the log ends before them and the peers send them again. Invariant: afterwards, the commit index covers a snapshot that lies
+    /// within the readable log.
     /// </summary>
     /// <exception cref="StorageException">The log has lost more than its peers could send to this member.</exception>
     public static void Mend(WriteAheadLog log, GroupLog group, string folder)
     {
-        if (group.HasUnknown && group.LatestSnapshot is { } snapshot && snapshot.Metadata.Index > group.LastIndex)
-        {
-            group.CompactUnder(snapshot);
-            log.Commit();
-        }
-
-        if (group.IsHardStateUnknown || group.IsTailUncertain)
-        {
-            var what = group.IsHardStateUnknown ? "its last vote" : "the end of its acknowledged entries";
-            throw Lost(folder, $"{what} is damaged");
-        }
-
+        DropDamageUnderSnapshot(log, group);
+        RequirePromises(group, folder);
         group.DoubtBehindLost();
-        if (group.LatestSnapshot is { Metadata: var latest } && latest.Index > group.HardState.Commit && latest.Index <= group.LastIndex)
-        {
-            // A commit index alone is not synced. So a snapshot, which contains only committed entries, may be on disk first.
-            var state = group.HardState;
-            group.SetHardState(state with { Term = state.Term < latest.Term ? latest.Term : state.Term, Commit = latest.Index });
-            log.Commit();
-        }
+        CommitUpToSnapshot(log, group);
+
+        var snapshot = group.LatestSnapshot?.Metadata.Index ?? LogIndex.Zero;
+        Invariant.Check(snapshot <= group.HardState.Commit || snapshot > group.LastIndex);
+        Invariant.Check(group.LastIndex <= group.StoredLast);
     }
 
-    /// <summary>
-    /// The configuration with which a group's core starts from the stored data: before the first damaged entry. Its peers will send the
-    /// damaged ones.
-    /// </summary>
+    /// <summary>Returns the configuration with which the Raft core of a group continues from its stored data.</summary>
+    /// <remarks>
+    /// Node 2 has stored entries up to 20, and entry 15 is damaged. Its core then sees a log that ends at 14. But node 2 may have
+    /// acknowledged entry 20, and may be the only node besides the leader that had it. If it voted for node 3, whose log ends at 17, a
+    /// committed entry would be lost. <see cref="RaftConfig.LostUpTo"/> is therefore 20: the core knows that it has promised more than it
+    /// can read.
+    /// </remarks>
     public static RaftConfig Configure(GroupLog stored, NodeId self, ulong seed) =>
         new()
         {
@@ -210,9 +218,10 @@ internal static class ConsensusStore
         group.Install(WriteSnapshot(log, group.Id, metadata, MemberDirectory.Found(self, former), machine));
         group.SetHardState(new HardState(term, NodeId.None, index));
         log.Commit();
+        Invariant.Check(group.HardState.Commit == index && group.LastIndex == index && !group.LacksSnapshot);
     }
 
-    /// <summary>Stores the state of a group that does not run.</summary>
+    /// <summary>Writes a snapshot with the members and the state of a group that does not run. The caller installs it in the log.</summary>
     public static Snapshot WriteSnapshot(
         WriteAheadLog log,
         GroupId group,
@@ -229,5 +238,55 @@ internal static class ConsensusStore
         capture.WriteTo(output);
         output.Flush();
         return writer.Complete();
+    }
+
+    /// <summary>Removes the entries that the snapshot contains, if one of them is damaged.</summary>
+    /// <remarks>
+    /// The log has entries 1 to 30, entry 12 is damaged, and the snapshot is at 20. The readable log ends at 11, before the state from
+    /// which the node starts. Without entries 1 to 20, it continues from the snapshot with 21 to 30, and needs nothing from its peers.
+    /// </remarks>
+    private static void DropDamageUnderSnapshot(WriteAheadLog log, GroupLog group)
+    {
+        if (group.HasUnknown && group.LatestSnapshot is { } snapshot && snapshot.Metadata.Index > group.LastIndex)
+        {
+            group.CompactUnder(snapshot);
+            log.Commit();
+        }
+    }
+
+    /// <summary>
+    /// Refuses to start a member that no longer knows what it has promised. The node can only return as a new member, which gets all data
+    /// from its peers.
+    /// </summary>
+    /// <remarks>
+    /// The vote: node 2 votes for node 1 in term 5, and loses that record. After a restart, it could vote for node 3 in term 5, and the
+    /// term would have two leaders.
+    /// <para>
+    /// The end of the log: leader 1 commits entry 20 with the acknowledgement of node 2. Node 2 loses the end of its log, and cannot tell
+    /// how long that was. If node 1 fails, node 2 could elect node 3, whose log ends at 19, and entry 20 would be lost.
+    /// </para>
+    /// </remarks>
+    private static void RequirePromises(GroupLog group, string folder)
+    {
+        if (group.IsHardStateUnknown || group.IsTailUncertain)
+        {
+            var what = group.IsHardStateUnknown ? "its last vote" : "the end of its acknowledged entries";
+            throw Lost(folder, $"{what} is damaged");
+        }
+    }
+
+    /// <summary>Raises the stored commit index to the snapshot, which contains only committed entries.</summary>
+    /// <remarks>
+    /// A new commit index alone is not worth a sync. So a node can sync commit index 15, apply entries up to 20, store a snapshot at 20,
+    /// and crash. Its core would start with entry 20 applied, but only 15 committed.
+    /// </remarks>
+    private static void CommitUpToSnapshot(WriteAheadLog log, GroupLog group)
+    {
+        if (group.LatestSnapshot is { Metadata: var latest } && latest.Index > group.HardState.Commit && latest.Index <= group.LastIndex)
+        {
+            var state = group.HardState;
+            group.SetHardState(state with { Term = state.Term < latest.Term ? latest.Term : state.Term, Commit = latest.Index });
+            log.Commit();
+        }
     }
 }

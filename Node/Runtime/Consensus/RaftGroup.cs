@@ -18,11 +18,19 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// A Raft group on this node: the core, its state machine, and the callers that wait for either. Owned by the Raft loop. Only <see
-/// cref="Status"/> and <see cref="Directory"/> can be read on other threads.
+/// A Raft group on this node: the Raft core, its state machine, and the callers that wait for either. Owned by the Raft loop. Other threads
+/// may use only the members that say so.
 /// </summary>
+/// <remarks>
+/// Each turn of the loop passes events to <see cref="Handle"/>, and then calls <see cref="Pump"/>, which takes the output of the core. Most
+/// messages leave at once, and committed entries are applied. New entries and votes go to the log as an <see cref="AppendJob"/>. The
+/// messages that promise them leave only in <see cref="Appended"/>, when the job is durable.
+/// </remarks>
 internal sealed class RaftGroup
 {
+    /// <summary>A time on the loop's clock that has always passed.</summary>
+    private const long NotPaused = 0;
+
     private readonly RawNode _node;
     private readonly IStateMachine _machine;
     private readonly IPeerLinks _links;
@@ -50,14 +58,14 @@ internal sealed class RaftGroup
     private volatile DigestMismatch _mismatch = DigestMismatch.None;
     private LogIndex _applied;
     private Term _appliedTerm;
+
+    // Jobs that the log has taken and not returned yet. Invariant: at most Limits.AppendsInFlightMax.
     private int _appendsInFlight;
     private int _idleTicks;
 
     // Until this time on the loop's clock, commands wait for a backup.
-    private long _pausedUntil;
-
-    // Whether the state of a leader's snapshot is being read.
-    private bool _isInstalling;
+    private long _pausedUntil = NotPaused;
+    private Phase _phase;
 
     public RaftGroup(
         GroupId id,
@@ -94,6 +102,16 @@ internal sealed class RaftGroup
         Fork = new ForkedHistory(id, node, links, () => _appliedTerm == node.HardState.Term, logger);
     }
 
+    /// <summary>Where the next state comes from. Only <see cref="BeginInstall"/> and <see cref="EndInstall"/> change it.</summary>
+    private enum Phase
+    {
+        /// <summary>Committed entries are applied one by one, and durable jobs are delivered at once.</summary>
+        Applying,
+
+        /// <summary>Another thread loads a leader's snapshot. Durable jobs wait, and no snapshot of the old state becomes due.</summary>
+        Installing,
+    }
+
     public GroupId Id { get; }
 
     public MemberDirectory Directory { get; }
@@ -112,10 +130,13 @@ internal sealed class RaftGroup
     public HealthCondition? Refusal =>
         _superseded ?? (_mismatch is { State: DigestState.Diverged } diverged ? diverged.Condition : Fork.Refusal);
 
-    /// <summary>The digests after the latest entries. Must be used on the loop.</summary>
+    /// <summary>The hashes of the state after each of the latest entries, for comparing replicas. Must be used on the loop.</summary>
     public DigestHistory Digests { get; } = new();
 
-    /// <summary>How this replica compares with the others. The status follows with the next event. Safe for concurrent use.</summary>
+    /// <summary>
+    /// Whether the state of this replica differs from that of the others. <see cref="Status"/> shows a new value after the next event. Safe
+    /// for concurrent use.
+    /// </summary>
     public DigestMismatch Mismatch
     {
         get => _mismatch;
@@ -131,7 +152,7 @@ internal sealed class RaftGroup
     /// <summary>The requests that wait for this replica's state. Safe for concurrent use.</summary>
     public StateWaiters Waiters { get; } = new();
 
-    /// <summary>For how long the thread pool has run no work; zero if that does not count yet. Must be used on the loop.</summary>
+    /// <summary>For how long the thread pool has run no work; zero while that is too short to matter. Must be used on the loop.</summary>
     public TimeSpan Starvation { get; set; }
 
     /// <summary>Completes when <see cref="Status"/> changes. Safe for concurrent use.</summary>
@@ -162,17 +183,18 @@ internal sealed class RaftGroup
     /// <summary>Whether the loop must run again without a new event.</summary>
     public bool HasWork => _appendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
 
-    /// <summary>Whether committed entries wait to be applied, and later ones to be committed.</summary>
+    /// <summary>Whether there is work of both kinds: committed entries to apply, and newer entries or proposals to replicate.</summary>
     public bool HasAppendAndApply =>
         _node.HardState.Commit is var commit && commit > _applied && (!_arrived.IsEmpty || _node.LastIndex > commit);
 
     /// <summary>Whether nothing of the group is being written, read or compacted.</summary>
-    public bool IsAtRest => _appendsInFlight == 0 && !_isInstalling && !_snapshots.IsBusy && !_node.HasReady && !_prefetch.IsHolding;
+    public bool IsAtRest =>
+        _appendsInFlight == 0 && _phase == Phase.Applying && !_snapshots.IsBusy && !_node.HasReady && !_prefetch.IsHolding;
 
     /// <inheritdoc cref="GroupSettings.IdleTickSpan"/>
     public int IdleTickSpan => _settings.IdleTickSpan;
 
-    /// <summary>Whether the core sleeps. Other threads may read an old value.</summary>
+    /// <summary>Whether the group is idle and has stopped its heartbeats (quiescence). Other threads may read an old value.</summary>
     public bool IsAsleep => _node.IsQuiescent;
 
     /// <summary>Starts from a stored snapshot. Must be called before the loop starts.</summary>
@@ -270,7 +292,7 @@ internal sealed class RaftGroup
     public void Pump(ref long effort, long now, bool holdsApply)
     {
         _node.HoldsApply = holdsApply || _machine.IsBacklogged || _prefetch.IsHolding;
-        if (!_arrived.IsEmpty && now >= _pausedUntil && !(_notices.IsBusy && _arrived.CanWaitForCommit))
+        if (!_arrived.IsEmpty && !IsPaused(now) && !(_notices.IsBusy && _arrived.CanWaitForCommit))
         {
             KeepDate(now);
             _arrived.Propose(_heartbeats.Time(now), Refusal);
@@ -291,6 +313,7 @@ internal sealed class RaftGroup
             effort -= Apply(ready, effort);
             if (ready.NeedsAppend)
             {
+                Invariant.Check(_appendsInFlight < Limits.AppendsInFlightMax);
                 _appendsInFlight++;
                 _log.Append(job);
             }
@@ -303,13 +326,14 @@ internal sealed class RaftGroup
         _reads.Applied(_applied);
         if (_memory.HasFullChunks && !_node.HasReady)
         {
-            // The core has no message left to send, and keeps no applied entry. So only the log can refer to those.
+            // No unsent message refers to a payload, and the core keeps no applied entry. So the memory of an applied entry is free once
+            // the log has dropped it from its cache.
             var cached = _log.FirstCached(Id);
             _memory.FreeBelow(cached < _applied ? cached : _applied);
         }
 
-        // While a log is replayed, every state would be outdated before it is stored.
-        if (!_isInstalling && !holdsApply && effort > 0)
+        // No effort is left while a long log is replayed. A snapshot taken then would be outdated before it is stored.
+        if (_phase == Phase.Applying && !holdsApply && effort > 0)
         {
             _snapshots.MaybeStore(_applied, _appliedTerm);
         }
@@ -323,7 +347,7 @@ internal sealed class RaftGroup
     /// <summary>The last applied entry. Must be used on the loop.</summary>
     public (LogIndex Index, Term Term) Applied => (_applied, _appliedTerm);
 
-    /// <summary>Lets commands wait until a time on the loop's clock. Must be called on the loop.</summary>
+    /// <summary>Holds new commands back for a backup, until a time on the loop's clock. Must be called on the loop.</summary>
     /// <returns>The end of the log and the current term; null if this member does not lead.</returns>
     public (LogIndex Index, Term Term)? Pause(long until)
     {
@@ -338,7 +362,7 @@ internal sealed class RaftGroup
     }
 
     /// <summary>Ends a <see cref="Pause"/> early. Must be called on the loop.</summary>
-    public void Resume() => _pausedUntil = 0;
+    public void Resume() => _pausedUntil = NotPaused;
 
     /// <summary>Carries out the next step of an operator's order. Must be called on the loop.</summary>
     public Verdict Order(MemberOrder order) => _members.Order(order);
@@ -354,7 +378,10 @@ internal sealed class RaftGroup
     /// <param name="tick">How long a tick is.</param>
     public IReadOnlyList<MemberStatus> DescribeMembers(TimeSpan tick) => _members.Describe(tick);
 
-    /// <summary>The time for commands. A test cluster moves it forward with <paramref name="floor"/>.</summary>
+    /// <summary>
+    /// Returns the time with which this member would stamp a command, in Unix milliseconds. A test cluster moves it forward with
+    /// <paramref name="floor"/>.
+    /// </summary>
     public ulong ReadClock(long now, ulong floor = 0) => _heartbeats.Time(now, floor);
 
     /// <inheritdoc cref="LeadershipTransfer.Transfer"/>
@@ -371,11 +398,22 @@ internal sealed class RaftGroup
     /// <summary>Refuses all further commands and reads, because another cluster continues this one. Safe for concurrent use.</summary>
     public void Supersede(string reason) => _superseded = new(ConditionKind.Superseded, new(Id), reason) { Replica = _node.Id };
 
-    /// <summary>The failure of a read that this replica does not serve. The node repairs a wrong digest, but no fork.</summary>
+    /// <summary>
+    /// Returns the exception for a read that this replica refuses. It asks for an operator if the cluster is superseded or the log has
+    /// forked. A wrong digest needs none, because the node repairs that itself.
+    /// </summary>
     public WetwareException Refuse(string reason) =>
         new(FailureReason.Unavailable, reason) { NeedsOperator = _superseded is not null || Fork.Refusal is not null };
 
-    /// <summary>Whether a snapshot with these terms would replace applied entries by others. Must be called on the loop.</summary>
+    /// <summary>
+    /// Whether installing a leader's snapshot would replace entries that this replica has applied by different ones. Must be called on the
+    /// loop.
+    /// </summary>
+    /// <remarks>
+    /// Nodes 1 and 2 commit entry 20 in term 3. Node 2 is then started from an older copy of its data folder, and elects node 3, which
+    /// writes its own entries 18 to 30 in term 4. The snapshot of node 3 at 30 says that entry 20 has term 4. Node 1 has the only copy of
+    /// the acknowledged entry 20, and must not overwrite it.
+    /// </remarks>
     public bool WouldLose(LogIndex snapshot, TermHistory terms) =>
         _applied <= snapshot && GroupEpoch.Of(_applied) == GroupEpoch.Of(snapshot) && terms.Contradicts(_applied, _appliedTerm);
 
@@ -387,15 +425,19 @@ internal sealed class RaftGroup
         _board.End();
     }
 
+    private bool IsPaused(long now) => now < _pausedUntil;
+
+    /// <summary>On the leader: proposes a command that records the calendar date, if one is needed before the waiting commands.</summary>
     private void KeepDate(long now)
     {
         if (
-            now >= _pausedUntil
+            !IsPaused(now)
             && _node.SoftState.Role == Role.Leader
             && _dates?.Next(_heartbeats.Time(now), now, isUrgent: !_arrived.IsEmpty) is { } command
         )
         {
-            // At once, because its date must be from the moment of its stamp.
+            // The command contains the current date, and the entry gets the current time. It is proposed at once, so that both are from the
+            // same moment.
             _arrived.Prepend(command);
             _arrived.Propose(_heartbeats.Time(now), Refusal);
         }
@@ -418,7 +460,7 @@ internal sealed class RaftGroup
 
         envelope.MovePayloadsTo(_memory);
 
-        // A snapshot counts only after its transfer, which gives it its data.
+        // A snapshot message without data is ignored. The message comes again with its data when the transfer is complete.
         if (envelope.Message is not { Type: MessageType.MsgSnap, Snapshot.Data.IsEmpty: true } && Fork.Step(envelope.Message))
         {
             _heartbeats.Hear(envelope.Message, now);
@@ -443,13 +485,16 @@ internal sealed class RaftGroup
 
     private Message WithHints(in Message message)
     {
-        // A member that holds back entries would answer no proposal as the leader.
+        // A member whose state machine is backlogged should not lead either: it could not answer proposals.
         var isStarved = Starvation > TimeSpan.Zero || _machine.IsBacklogged;
         var hints = (Waiters.IsEmpty ? MemberHints.CommitCanWait : 0) | (isStarved ? MemberHints.Starved : 0);
         return IsAnswer(message) ? message with { Hints = (byte)((MemberHints)message.Hints | hints | Departure.ToHints()) } : message;
     }
 
-    /// <summary>Writes over open connections need no thread pool, but new connections, timers and snapshots do.</summary>
+    /// <summary>
+    /// Transfers the leadership if the thread pool has run no work for long. Such a leader still sends heartbeats, so no election would
+    /// replace it. But new connections, timers and snapshots need the pool.
+    /// </summary>
     private void HandOverIfStarved()
     {
         if (_node.SoftState.Role != Role.Leader)
@@ -457,7 +502,7 @@ internal sealed class RaftGroup
             return;
         }
 
-        // The followers must say whether they are better off.
+        // The group must stay awake, because only the answers to heartbeats show which follower has a working thread pool.
         _idleTicks = 0;
         _node.Wake();
         if (
@@ -508,7 +553,8 @@ internal sealed class RaftGroup
             RecordDigest();
             count++;
 
-            // The size of a batch bounds all other work.
+            // Only a command that did more work than its size shows, such as a purge, ends the batch early. For the others, the size of the
+            // batch is limit enough.
             var items = _machine.Work - before;
             effort += Limits.EntryEffortBytes + entry.Data.Length + (items * Limits.ItemEffortBytes);
             if (items > 0 && effort >= effortMax)
@@ -553,8 +599,13 @@ internal sealed class RaftGroup
     }
 
     /// <summary>Called when the log has made a job durable. Sends the messages that waited for it, in the order of the jobs.</summary>
+    /// <remarks>
+    /// If node 2 acknowledged entry 20 before its sync, leader 1 would commit the entry with only its own durable copy. After a crash of
+    /// both, nodes 2 and 3 could elect a leader that lacks it.
+    /// </remarks>
     public void Appended(AppendJob job)
     {
+        Invariant.Check(job.Group == this);
         _appendsInFlight--;
         _durable.Enqueue(job);
         Deliver();
@@ -564,11 +615,11 @@ internal sealed class RaftGroup
 
     private void Deliver()
     {
-        while (!_isInstalling && _durable.TryDequeue(out var job))
+        while (_phase == Phase.Applying && _durable.TryDequeue(out var job))
         {
             if (job.Ready.Snapshot is { } snapshot)
             {
-                Install(job, snapshot);
+                BeginInstall(job, snapshot);
             }
             else
             {
@@ -577,17 +628,25 @@ internal sealed class RaftGroup
         }
     }
 
-    /// <summary>No later entry can be applied until the snapshot's state is loaded, and the core must not be told earlier.</summary>
-    private void Install(AppendJob job, Snapshot snapshot)
+    /// <summary>
+    /// Starts to load a leader's snapshot that is durable. Its job, and all later ones, are delivered only when the state is loaded.
+    /// </summary>
+    /// <remarks>
+    /// Node 2 has applied entry 10, and receives a snapshot at 100, followed by entry 101. Delivering the job tells the core that the
+    /// snapshot is in place. If that happened during the load, the core would hand out entry 101, to be applied to the state of entry 10.
+    /// </remarks>
+    private void BeginInstall(AppendJob job, Snapshot snapshot)
     {
-        _isInstalling = true;
+        Invariant.Check(_phase == Phase.Applying);
+        _phase = Phase.Installing;
         _machine.MakeRoom();
-        _snapshots.Install(snapshot, () => Installed(job, snapshot));
+        _snapshots.Install(snapshot, () => EndInstall(job, snapshot));
     }
 
-    private void Installed(AppendJob job, Snapshot snapshot)
+    private void EndInstall(AppendJob job, Snapshot snapshot)
     {
-        _isInstalling = false;
+        Invariant.Check(_phase == Phase.Installing);
+        _phase = Phase.Applying;
         _applied = snapshot.Metadata.Index;
         _appliedTerm = snapshot.Metadata.Term;
         RecordDigest();

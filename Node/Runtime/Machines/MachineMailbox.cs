@@ -39,7 +39,7 @@ internal sealed class MachineMailbox : IDisposable
         _timer = guard.CreateTimer(clock, Tick);
     }
 
-    /// <summary>Why it takes no work; null if it does.</summary>
+    /// <summary>Why the mailbox is closed; null while it takes work.</summary>
     public MachineFault? Fault => _fault;
 
     public MachineLiveness Liveness => _liveness;
@@ -48,7 +48,7 @@ internal sealed class MachineMailbox : IDisposable
 
     public long Bytes => _arriving.Bytes + _running.Bytes;
 
-    /// <summary>Drops the entry after <see cref="Close"/>.</summary>
+    /// <summary>Queues a committed entry. After <see cref="Close"/>, the entry is dropped.</summary>
     public void Add(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
         lock (_gate)
@@ -90,6 +90,7 @@ internal sealed class MachineMailbox : IDisposable
                 Monitor.Wait(_gate);
             }
 
+            Invariant.Check(_running.Items.Count == 0 && (_arriving.Items.Count > 0 || _fault is not null));
             (_running, _arriving) = (_arriving, _running);
             _isBacklogged = false;
             _liveness = _watchdog.Judge(_running.ArrivedAt);

@@ -10,9 +10,13 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Machines;
 
 /// <summary>
-/// Runs a replica of a machine of the application on a thread of its own, so that slow or failing code delays neither Raft nor another
-/// group. Entries, queries and snapshots take one queue, and so see the state in the order of the log. Safe for concurrent use.
+/// Runs a replica of an application's state machine on a thread of its own, so that slow or failing code delays neither Raft nor another
+/// group. Entries, queries and snapshots share one queue, and so see the state in the order of the log. Safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// For example, the loop queues entry 20, a snapshot, and entry 21, and continues at once. However far the thread is behind, the snapshot
+/// contains entry 20 and not 21, as its index says.
+/// </remarks>
 internal sealed class MachineRunner : IMachineState
 {
     private readonly Action<MachineRunner> _changed;
@@ -26,12 +30,15 @@ internal sealed class MachineRunner : IMachineState
     private readonly Lock _gate = new();
     private MachineProgress _progress;
     private volatile MachineCore? _watched;
-    private volatile bool _isLoaded;
+    private volatile Stage _stage;
     private volatile SaveJob? _lastSave;
     private volatile bool _isChecked;
     private volatile bool _isOutvoted;
     private volatile bool _hasOldCommands;
     private SharedStateCheck? _sharing;
+
+    // The last entry that the thread has taken from the mailbox. Invariant: it only grows, so no entry is applied twice.
+    private LogIndex _taken;
     private long _bytes;
     private long _savedBytes;
 
@@ -62,6 +69,22 @@ internal sealed class MachineRunner : IMachineState
         Metrics.Stops.Add(0, _tag);
     }
 
+    /// <summary>The life of the thread. Only that thread changes it, and a failure leads from any stage to <see cref="Ended"/>.</summary>
+    private enum Stage
+    {
+        /// <summary>The instance is created, and loads its saved state. That may take any time, so the watchdog is off.</summary>
+        Loading,
+
+        /// <summary>The instance applies the entries that its snapshot carries after the saved state.</summary>
+        Replaying,
+
+        /// <summary>The instance works on the entries and jobs of the mailbox.</summary>
+        Running,
+
+        /// <summary>The instance is being disposed of, or has been.</summary>
+        Ended,
+    }
+
     public MachineRegistration Registration { get; }
 
     public MachineSaver Saver { get; }
@@ -76,10 +99,12 @@ internal sealed class MachineRunner : IMachineState
     /// <inheritdoc cref="IStateMachine.IsBacklogged"/>
     public bool IsBacklogged => _mailbox.IsBacklogged;
 
-    /// <summary>Whether it has read its snapshot.</summary>
-    public bool IsLoaded => _isLoaded;
+    /// <summary>Whether the machine has loaded its snapshot, and its thread has not ended.</summary>
+    public bool IsLoaded => _stage == Stage.Running;
 
-    /// <summary>Null if the machine takes any bytes. Known once it <see cref="IsLoaded"/>.</summary>
+    /// <summary>
+    /// Checks commands before they are proposed; null if the machine accepts any bytes. Set once <see cref="IsLoaded"/> is true.
+    /// </summary>
     public ICommandValidator? Validator { get; private set; }
 
     /// <inheritdoc cref="MachineInstance.BuildOf"/>
@@ -94,10 +119,17 @@ internal sealed class MachineRunner : IMachineState
         set => _isChecked = value;
     }
 
-    /// <summary>Whether nothing casts doubt on its state. Only then does the state replace the log, which a rollback would need.</summary>
+    /// <summary>
+    /// Whether the replica has passed the checks after its start, and agrees with the majority. Only then may its saved state replace the
+    /// log.
+    /// </summary>
+    /// <remarks>
+    /// Node 3 starts with a faulty build, which computes a wrong result for entry 20. If it saved that state and dropped the log up to 20,
+    /// going back to the old build would load the wrong result. With the log, the old build computes the right one.
+    /// </remarks>
     public bool IsTrusted => _isChecked && !_isOutvoted;
 
-    /// <summary>Whether a majority has recorded other results than it.</summary>
+    /// <summary>Whether a majority of the replicas has recorded other results for the same entries than this one.</summary>
     public bool IsOutvoted => _isOutvoted;
 
     public bool CanCapture => IsTrusted && Fault is null && Saver.Fault is null && Liveness != MachineLiveness.Hung;
@@ -116,11 +148,12 @@ internal sealed class MachineRunner : IMachineState
 
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>The bytes of entries in its last snapshot.</summary>
+    /// <summary>The bytes of log entries that the last snapshot carries in addition to the saved state.</summary>
     public long CarriedBytes => Bytes - Volatile.Read(ref _savedBytes);
 
     /// <summary>
-    /// Whether the cluster has reached level 4, and a start would still replay commands from before, which it could skip.
+    /// Whether the next snapshot should save the state, so that a start no longer replays commands from before cluster level 4. True only
+    /// once the machine has reached that level, and has met no unreadable command.
     /// </summary>
     public bool NeedsSave => _hasOldCommands && Latest is { HasChecksums: true, Unreadable: null };
 
@@ -128,13 +161,17 @@ internal sealed class MachineRunner : IMachineState
 
     public void Start() => _thread.UnsafeStart();
 
-    /// <summary>A machine that has stopped drops entries. <see cref="MachineHistory"/> finds them in the log.</summary>
+    /// <summary>
+    /// Queues a committed entry. A machine that has stopped drops it, and <see cref="MachineHistory"/> reads it from the log when a
+    /// snapshot needs it.
+    /// </summary>
     public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry) => _mailbox.Add(index, time, entry);
 
     public IStateCapture Capture() => BeginSave();
 
     /// <summary>
-    /// Saves and loads the state without storing it. <see cref="Saver"/> has the result. Not while <see cref="CanCapture"/>.
+    /// Tests that the state can be saved and loaded, without storing it. <see cref="Saver"/> has the result. Must not be called while
+    /// <see cref="CanCapture"/> is true, because a real snapshot could start meanwhile.
     /// </summary>
     public async Task TrySnapshotAsync()
     {
@@ -148,7 +185,7 @@ internal sealed class MachineRunner : IMachineState
         await trial.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Learns the size of its part of a snapshot.</summary>
+    /// <summary>Records the size of the machine's part of a snapshot that was just written.</summary>
     public void CountStored(long bytes) => Volatile.Write(ref _bytes, bytes);
 
     /// <summary>Runs a function on the thread, after the entries so far.</summary>
@@ -157,7 +194,7 @@ internal sealed class MachineRunner : IMachineState
     /// <exception cref="WetwareException">The machine has stopped, or hangs.</exception>
     public Task<T> CallAsync<T>(Func<MachineCore, T> call, int bytes = 0) => Post(new CallJob<T>(call), bytes).Task;
 
-    /// <summary>Queues a job that holds some memory.</summary>
+    /// <summary>Queues a job for the machine's thread. Its bytes count towards the backlog while it waits.</summary>
     public T Post<T>(T job, int bytes)
         where T : IMachineJob
     {
@@ -199,9 +236,12 @@ internal sealed class MachineRunner : IMachineState
                 Load(core, stored);
             }
 
-            for (Report(core); _mailbox.Take() is { } batch; Report(core))
+            BecomeRunning(core);
+            while (_mailbox.Take() is { } batch)
             {
                 Work(core, batch);
+                Publish(core);
+                _changed(this);
             }
         }
         catch (Exception failure)
@@ -210,10 +250,10 @@ internal sealed class MachineRunner : IMachineState
             Fail(failure);
         }
 
-        // A copy that is being saved can share resources with the instance.
+        // Another thread may still be writing a copy of the state, which can share resources with the instance. So the disposal waits for
+        // it.
         _lastSave?.Written.Wait(Limits.DisposalTimeout, CancellationToken.None);
-        _watched = null;
-        _isLoaded = false;
+        BecomeEnded();
         if (MachineInstance.Dispose(core?.Machine) is { } thrown)
         {
             Log.DisposalFailed(_logger, Registration.Name, thrown);
@@ -238,17 +278,42 @@ internal sealed class MachineRunner : IMachineState
         }
 
         _sharing.Observe();
-        // The watchdog runs while work waits. The entries in a snapshot can hang like any others.
-        _watched = core;
-        _ = CallAsync(static _ => true);
+        BecomeReplaying(core);
         foreach (var (index, time, entry) in stored?.ReadEntries().TakeWhile(_ => Fault is null) ?? [])
         {
             Apply(core, index, time, entry);
         }
     }
 
+    private void BecomeReplaying(MachineCore core)
+    {
+        Invariant.Check(_stage == Stage.Loading);
+        _stage = Stage.Replaying;
+        _watched = core;
+
+        // The entries in a snapshot can hang like any others. The watchdog runs only while work waits, so an empty call is queued.
+        _ = CallAsync(static _ => true);
+    }
+
+    private void BecomeRunning(MachineCore core)
+    {
+        Invariant.Check(_stage == Stage.Replaying);
+
+        // The progress comes first, because a thread that sees the new stage reads it.
+        Publish(core);
+        _stage = Stage.Running;
+        _changed(this);
+    }
+
+    private void BecomeEnded()
+    {
+        _watched = null;
+        _stage = Stage.Ended;
+    }
+
     private void Work(MachineCore core, MachineInbox batch)
     {
+        Invariant.Check(_stage == Stage.Running);
         var started = Stopwatch.GetTimestamp();
         var commands = core.Commands;
         for (var i = 0; i < batch.Items.Count && _mailbox.TryBegin(i); i++)
@@ -256,13 +321,16 @@ internal sealed class MachineRunner : IMachineState
             var (job, index, time, range) = batch.Items[i];
             if (job is null)
             {
+                Invariant.Check(index > _taken);
+                _taken = index;
                 Apply(core, index, time, batch[range]);
             }
             else
             {
                 if (job is SaveJob)
                 {
-                    // The verification would load the snapshot over a state that is shared.
+                    // A snapshot is verified by loading it into a second instance. If the instances shared their state, that would
+                    // overwrite the running one.
                     _sharing!.Verify();
                 }
 
@@ -307,15 +375,12 @@ internal sealed class MachineRunner : IMachineState
         }
     }
 
-    private void Report(MachineCore core)
+    private void Publish(MachineCore core)
     {
         lock (_gate)
         {
             _progress = new(core);
         }
-
-        _isLoaded = true;
-        _changed(this);
     }
 
     private void Worsened(MachineLiveness liveness)

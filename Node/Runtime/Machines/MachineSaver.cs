@@ -1,6 +1,7 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Wetware.Core;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
@@ -8,8 +9,8 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Machines;
 
 /// <summary>
-/// Writes and verifies the snapshots of a running machine, one at a time. One that does not load is never completed, so the log that it
-/// would replace stays. Its properties are safe for concurrent use.
+/// Writes and verifies the snapshots of a running machine, one at a time. Invariant: a snapshot is completed only if all of it was written
+/// and its verification has not failed. Otherwise, the log that it would replace stays. The properties are safe for concurrent use.
 /// </summary>
 /// <param name="registration">The machine.</param>
 /// <param name="failed">Called when <see cref="Fault"/> has been set.</param>
@@ -29,7 +30,10 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
     /// <summary>The bytes of all snapshots so far.</summary>
     public long Written => Volatile.Read(ref _written);
 
-    /// <summary>The size up to which a second instance fits in the option and in the memory.</summary>
+    /// <summary>
+    /// The size of the largest snapshot that is verified. Verification loads a second instance, so both the option and the free memory
+    /// limit it.
+    /// </summary>
     private long VerifiedBytesMax
     {
         get
@@ -87,19 +91,26 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             throw Fail(new(ConditionKind.MachineSnapshotInvalid, $"a new snapshot is discarded, because {why}"), invalid.InnerException);
         }
 
+        // The application's Save may have swallowed an exception of the output. Ending the section must have thrown it again.
+        Invariant.Check(!section.HasOutputFailed);
         Fault = null;
         IsUnverified = bytesMax > 0 && verifier is not { HasGivenUp: false };
         return _lastBytes = section.Length;
     }
 
-    /// <summary>Notes what the application has thrown instead of saving, and returns the exception for the writer.</summary>
+    /// <summary>
+    /// Records that the application's code has thrown while it saved its state. Returns the exception that aborts the snapshot.
+    /// </summary>
     public IOException FailSave(Exception failure) =>
         Fail(
             new(ConditionKind.MachineSaveFailed, $"machine '{registration.Name}' cannot save its state: {MachineText.Describe(failure)}"),
             failure
         );
 
-    /// <summary>The real switch stops all replicas if it fails, and cannot be undone.</summary>
+    /// <summary>
+    /// Tries the switch to this build's version on a copy of the state, and saves the result. The real switch is a committed entry: if it
+    /// fails, it stops all replicas, and cannot be undone.
+    /// </summary>
     private void TrySwitch(MachineCore copy)
     {
         if (copy.Version == registration.Version)
@@ -109,7 +120,7 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
 
         try
         {
-            // A tick first, so that a refusal in a timer is not taken for one in the switch.
+            // Timers that are due fire in a tick first, so that a failure in one of them is not blamed on the switch.
             copy.Apply(copy.Applied.Next, copy.Clock, new MachineRequest(MachineRequestKind.Tick).Encode());
             copy.Apply(
                 copy.Applied.Next,

@@ -6,9 +6,13 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Machines;
 
 /// <summary>
-/// The place for a machine of the application in a group, beside the queue machine. It is empty until an entry or a snapshot names a
-/// machine. Owned by the loop, except for the properties.
+/// Holds the application's state machine of a group, beside the queue machine. Owned by the loop, except for the properties.
 /// </summary>
+/// <remarks>
+/// The slot has three states. It is empty until an entry or a snapshot names a machine. It then has a <see cref="MachineRunner"/> if this
+/// process has the machine's code, or else a <see cref="DormantMachine"/>, which only keeps the data. A rename can turn a dormant machine
+/// into a running one, and a removal empties the slot.
+/// </remarks>
 /// <param name="catalog">The machines of the node; null for a group that does not run.</param>
 internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
 {
@@ -20,7 +24,8 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     // Makes the snapshots that do not save the state of the machine. Null for a group that does not run.
     private MachineHistory? _history;
 
-    // The entry that has started the machine, and its last one. Both are zero after a snapshot was loaded.
+    // The entry that has started the machine, and its last one. Both are zero after a snapshot was loaded. Invariant: _first is at most
+    // _last.
     private LogIndex _first;
     private LogIndex _last;
 
@@ -30,13 +35,16 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     /// <summary>Null if the group has no machine.</summary>
     public IMachineState? State => _state;
 
-    /// <summary>Whether the machine has had no date since it was started or loaded.</summary>
+    /// <summary>Whether the machine has received no entry with the calendar date since it was started or loaded.</summary>
     public bool LacksDate => _state is not null && !_hasDate;
 
     /// <summary>The latest time of the machine's entries.</summary>
     public ulong Clock { get; private set; }
 
-    /// <summary>Reports the state on any thread: at once, after its work, and when a fault begins.</summary>
+    /// <summary>
+    /// Subscribes to the machine. <paramref name="observed"/> is called on any thread: at once, after each batch of work, and when a fault
+    /// begins.
+    /// </summary>
     public void Watch(MachineHistory history, Action<IMachineState> observed)
     {
         _history = history;
@@ -48,6 +56,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     /// <summary>Takes a committed entry with a <see cref="MachineRequest"/>.</summary>
     public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
+        Invariant.Check(index > _last);
         switch (MachineRequest.Read(entry).Kind)
         {
             case MachineRequestKind.Switch when _state is null && MachineNames.Decode(entry[MachineRequest.Bytes..]) is { } names:
@@ -81,12 +90,16 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
             return queues;
         }
 
+        Invariant.Check(_names is not null && _first <= _last);
         var runner = state as MachineRunner;
-        // A build that starts from the state alone has no command with which to prove itself.
+
+        // A snapshot holds either the current state, or the last saved state with the entries since. The second form is needed if the state
+        // cannot be saved. It is preferred for an early snapshot, such as a backup, because a new build can then be checked by replaying
+        // those entries.
         var keepsEntries = !state.CanCapture || (isEarly && runner is { CarriedBytes: <= Limits.CarriedBytesMax, NeedsSave: false });
         var machine =
             keepsEntries && _history is { } history ? history.Capture(_first, _last, bytes => runner?.CountStored(bytes)) : state.Capture();
-        return new Joined(_names!, Clock, machine, queues);
+        return new Joined(_names, Clock, machine, queues);
     }
 
     /// <summary>Replaces the state by that of a snapshot, which the machine's thread then reads.</summary>
@@ -131,7 +144,11 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
         }
     }
 
-    /// <summary>A build that has only the new name meets the rename in its replay, and starts the machine there.</summary>
+    /// <summary>Changes the name of the machine, and starts a dormant one if this process knows the new name.</summary>
+    /// <remarks>
+    /// Entry 5 starts the machine "cart", and entry 40 renames it to "basket". A build that registers only "basket" keeps entries 5 to 39
+    /// in a dormant machine. At entry 40, it starts a runner, which applies them all.
+    /// </remarks>
     private void Rename(MachineNames names)
     {
         _names = names;

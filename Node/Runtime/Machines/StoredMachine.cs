@@ -39,7 +39,8 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
     {
         Span<byte> head = stackalloc byte[(int)Math.Min(snapshot.Length, HeadBytes + (2 * MachineLimits.NameBytesMax) + 1)];
         rest = snapshot;
-        // Damage is for the queue machine to judge, which may do without the payloads that follow its own first bytes.
+        // The magic number is read without its checksum. If the snapshot has no machine, damage in that chunk may affect only payloads,
+        // without which the queue machine can still load.
         if (
             head.Length < HeadBytes
             || !snapshot.TryReadUnverified(0, head[..Magic.Length])
@@ -56,6 +57,7 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
             var names = new MachineNames(ReadName(head, ref savedAt), head.StartsWith(Magic) ? null : ReadName(head, ref savedAt));
             var entriesAt = ChunkReader.Skip(snapshot, savedAt);
             var end = ChunkReader.Skip(snapshot, entriesAt);
+            Invariant.Check(savedAt < entriesAt && entriesAt < end && end <= snapshot.Length);
             var shared = new SharedStoredBytes(snapshot);
             rest = new StoredTail(shared.Share(), end);
             var clock = BinaryPrimitives.ReadUInt64LittleEndian(head[Magic.Length..]);

@@ -18,18 +18,23 @@ using Wetware.Raft.Log.Files;
 
 namespace Wetware.Host.Repair;
 
-/// <summary>
-/// Repairs damage while the node runs. Sound payloads leave a damaged file, and the others are fetched from members. Then a new snapshot
-/// replaces the damaged snapshot, parts and entries. It runs no task while there is no damage. Safe for concurrent use.
-/// </summary>
+/// <summary>Repairs damaged files while the node runs. It runs no task while there is no damage. Safe for concurrent use.</summary>
+/// <remarks>
+/// Each round has three steps. First, the sound payloads are copied out of the damaged files, and the damaged ones are fetched from other
+/// members. Second, each affected group stores a new snapshot, which needs neither those files nor its damaged log entries. Third, if
+/// nothing needs a damaged file any more, the mark that makes the next start verify all snapshots is removed.
+/// </remarks>
 internal sealed class DamageRepair : IAsyncDisposable
 {
     /// <summary>Payloads that are listed in one call on the loop.</summary>
     private const int PageCount = 256;
 
-    /// <summary>Payloads that a round names in the log, and that the status names.</summary>
+    /// <summary>The most damaged payloads that one round logs, and that the health condition names.</summary>
     private const int LoggedMax = 20;
     private const int NamedMax = 3;
+
+    /// <summary>In <see cref="_outdated"/>: the group has repaired payloads, but no damaged log entry.</summary>
+    private static readonly LogIndex s_noEntry = LogIndex.Zero;
 
     private readonly RaftLoop _loop;
     private readonly WriteAheadLog _log;
@@ -56,7 +61,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         _fetcher = fetcher;
         _logger = logger;
         _entries = new(_loop, _log, router, logger);
-        _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RoundAsync, _loop.Jobs);
+        _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RunRoundAsync, _loop.Jobs);
         Parts.Damaged = _ => _job.Wake();
         states.Damaged += _job.Wake;
         fetcher.RepairedForQuery += RepairedForQuery;
@@ -64,6 +69,29 @@ internal sealed class DamageRepair : IAsyncDisposable
         {
             _job.Wake();
         }
+    }
+
+    /// <summary>How a round has ended.</summary>
+    private enum Round
+    {
+        /// <summary>Nothing is left to do until more damage is reported.</summary>
+        Done,
+
+        /// <summary>Damage is left, and another round follows after a pause.</summary>
+        Unfinished,
+
+        /// <summary>Only a restart of the node can rebuild the damaged data. <see cref="Ended"/> asks for one.</summary>
+        Restarting,
+    }
+
+    /// <summary>What happens to a damaged payload of which no member has a sound copy.</summary>
+    private enum LastResort
+    {
+        /// <summary>The node restarts, because replaying its own snapshot and log writes the damaged file again.</summary>
+        Rebuild,
+
+        /// <summary>The payload is marked as lost. Reading it fails, and all other data stays available.</summary>
+        GiveUp,
     }
 
     /// <summary>Which damage is not repaired, and what to do; null if there is none.</summary>
@@ -83,6 +111,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     /// <summary>Called when the stored copy of an entry is damaged.</summary>
     public void ReportEntry(GroupId group, LogIndex index)
     {
+        Invariant.Check(index != s_noEntry);
         Metrics.Found.Add(1);
         Log.EntryDamaged(_logger, index.Value, group.Value);
         _outdated.AddOrUpdate(group, index, (_, known) => known < index ? index : known);
@@ -130,22 +159,28 @@ internal sealed class DamageRepair : IAsyncDisposable
         _job.Wake();
     }
 
-    private async Task<bool> RoundAsync(CancellationToken stop)
+    /// <returns>Whether another round is needed.</returns>
+    private async Task<bool> RunRoundAsync(CancellationToken stop) => await RoundAsync(stop).ConfigureAwait(false) == Round.Unfinished;
+
+    private async Task<Round> RoundAsync(CancellationToken stop)
     {
         var files = Parts.DamagedFiles;
         Tell(files);
         var rebuilt = files.FirstOrDefault(static file => file is { CanBeRebuilt: true, Groups.Count: 0 });
         if (_loop.Ended.IsCompleted)
         {
-            return rebuilt is not null && Restart(rebuilt);
+            return rebuilt is null ? Round.Done : Restart(rebuilt);
         }
 
         var left = new List<DamagedPayload>();
+        var lastResort = rebuilt is null ? LastResort.GiveUp : LastResort.Rebuild;
+
+        // The groups whose states still refer to a damaged file. A new snapshot of such a group would refer to it too.
         var held = new HashSet<GroupId>();
         foreach (var replica in _router.ListQueues())
         {
             var before = left.Count;
-            await RepairAsync(replica, left, marksLost: rebuilt is null, stop).ConfigureAwait(false);
+            await RepairAsync(replica, left, lastResort, stop).ConfigureAwait(false);
             var (usesFile, lacksIndex) = await replica
                 .CallAsync(static machine => (machine.Repair.UsesDamagedFile, machine.Repair.IsIndexDamaged))
                 .ConfigureAwait(false);
@@ -168,9 +203,9 @@ internal sealed class DamageRepair : IAsyncDisposable
 
     /// <param name="replica">The replica.</param>
     /// <param name="left">Receives the payloads that stay damaged.</param>
-    /// <param name="marksLost">Whether the log and the snapshots of this node have no sound copy either.</param>
+    /// <param name="lastResort">What happens to a payload that no member has.</param>
     /// <param name="stop">Cancels the repair.</param>
-    private async Task RepairAsync(ReplicaQueues replica, List<DamagedPayload> left, bool marksLost, CancellationToken stop)
+    private async Task RepairAsync(ReplicaQueues replica, List<DamagedPayload> left, LastResort lastResort, CancellationToken stop)
     {
         while (await replica.CallAsync(static machine => machine.Repair.Search()).ConfigureAwait(false))
         {
@@ -189,7 +224,10 @@ internal sealed class DamageRepair : IAsyncDisposable
                 stop.ThrowIfCancellationRequested();
                 var result = await _fetcher.RepairAsync(replica, damaged, stop).ConfigureAwait(false);
                 (result == PayloadFetcher.Result.Repaired ? repaired : left).Add(damaged);
-                if (result == PayloadFetcher.Result.NoCopy && marksLost)
+
+                // Only a payload that all members have denied is given up. If node 2 has no copy and node 3 does not answer, node 3 may
+                // have one, and the next round asks again.
+                if (result == PayloadFetcher.Result.NoCopy && lastResort == LastResort.GiveUp)
                 {
                     hopeless.Add(damaged);
                 }
@@ -214,7 +252,10 @@ internal sealed class DamageRepair : IAsyncDisposable
         }
     }
 
-    /// <summary>A lost message would hold up its outbox for ever, and no client can remove it there.</summary>
+    /// <summary>
+    /// Discards a lost message if it is in an outbox, the internal queue of messages on their way to another group. It would block the
+    /// messages behind it for ever, and no client can remove it there.
+    /// </summary>
     private static async Task ClearOutboxAsync(ReplicaQueues replica, DamagedPayload lost, CancellationToken stop)
     {
         var queue = new QueueId((uint)Math.Max(0, lost.Queue)) { Group = replica.Group.Id };
@@ -230,10 +271,10 @@ internal sealed class DamageRepair : IAsyncDisposable
     {
         Metrics.Repaired.Add(repaired.Count);
         Log.PayloadsRepaired(_logger, repaired.Count == 1 ? repaired[0].Name : $"{repaired[0].Name} and {repaired.Count - 1} more");
-        _outdated.TryAdd(replica.Group.Id, LogIndex.Zero);
+        _outdated.TryAdd(replica.Group.Id, s_noEntry);
     }
 
-    /// <summary>Stores the groups whose snapshots or entries are damaged, unless their states still need a damaged file.</summary>
+    /// <summary>Takes a new snapshot of each group whose snapshot or log is damaged, unless its state still needs a damaged file.</summary>
     private async Task RenewSnapshotsAsync(IReadOnlyList<DamagedFile> files, HashSet<GroupId> held, CancellationToken stop)
     {
         var groups = files.SelectMany(static file => file.Groups).Concat(_outdated.Keys).Except(held);
@@ -257,12 +298,13 @@ internal sealed class DamageRepair : IAsyncDisposable
 
     private async Task RenewSnapshotAsync(ReplicaQueues replica, LogIndex damagedEntry, CancellationToken stop)
     {
-        // A snapshot is named by its index, so a new one needs a new entry.
+        // A snapshot is named by its index. If the damaged one is at 50 and the group is idle at 50, no new one would be written. So a
+        // command without effect first moves the group to 51.
         var id = replica.Group.Id;
         var tick = GroupCalls.Encode(QueueCommand.Tick);
         _ = GroupCalls.ReplyOf(id, await replica.Replica.ProposeAsync(tick, default, stop).ConfigureAwait(false));
         _backups.Return(await _backups.OpenAsync(id).ConfigureAwait(false), id);
-        if (damagedEntry != LogIndex.Zero && await _loop.CallAsync(GroupInfo.First, Compact).ConfigureAwait(false))
+        if (damagedEntry != s_noEntry && await _loop.CallAsync(GroupInfo.First, Compact).ConfigureAwait(false))
         {
             Log.EntryReplaced(_logger, damagedEntry.Value, id.Value);
         }
@@ -277,17 +319,20 @@ internal sealed class DamageRepair : IAsyncDisposable
             )
             {
                 stored.Compact(damagedEntry);
+                Invariant.Check(!stored.LacksSnapshot);
             }
 
             return damagedEntry < stored.FirstIndex;
         }
     }
 
-    /// <returns>Whether another round is needed.</returns>
-    private bool Conclude(IReadOnlyList<DamagedFile> before, List<DamagedPayload> left, bool isHeld)
+    /// <summary>Updates the health condition, and declares the files sound if the round has left no damage in use.</summary>
+    private Round Conclude(IReadOnlyList<DamagedFile> before, List<DamagedPayload> left, bool isHeld)
     {
         var files = Parts.DamagedFiles;
         var needed = files.FirstOrDefault(static file => file.Groups.Count > 0);
+
+        // A file that was reported during the round has not been searched yet, so the number of damaged files must be unchanged.
         var isClean = needed is null && !isHeld && files.Count == before.Count;
         if (isClean && files.Count > 0 && !StaysSuspect)
         {
@@ -299,16 +344,16 @@ internal sealed class DamageRepair : IAsyncDisposable
         _condition =
             left.Count > 0 ? Damaged(Advise(left))
             : needed is not null ? Damaged($"{needed.Reason}; a new snapshot replaces it when its group has a leader")
-            : _outdated.Any(static group => group.Value != LogIndex.Zero)
+            : _outdated.Any(static group => group.Value != s_noEntry)
                 ? Damaged("an entry of the log is damaged; a new snapshot replaces it when its group has a leader")
             : null;
-        return !isClean || left.Count > 0 || !_outdated.IsEmpty;
+        return isClean && left.Count == 0 && _outdated.IsEmpty ? Round.Done : Round.Unfinished;
     }
 
-    private bool Restart(DamagedFile file)
+    private Round Restart(DamagedFile file)
     {
         _ended.TrySetException(new RestartException($"{file.Reason}, and a start repairs that", null));
-        return false;
+        return Round.Restarting;
     }
 
     private void Tell(IReadOnlyList<DamagedFile> files)

@@ -15,8 +15,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Repair;
 
 /// <summary>
-/// Replaces a snapshot that is too damaged to run with by that of another member, before the consensus starts. The node's log and its vote
-/// stay, so it keeps all its promises. Damaged messages and values are left to <see cref="DamageRepair"/>.
+/// Replaces a snapshot that is too damaged to load by that of another member, before Raft starts. The node keeps its log and its vote, and
+/// so all its promises. Single damaged messages and values are left to <see cref="DamageRepair"/>, which works while the node runs.
 /// </summary>
 /// <param name="folder">The folder of the log.</param>
 /// <param name="peer">This node.</param>
@@ -33,15 +33,18 @@ internal sealed class StateRepair(
     ILogger logger
 )
 {
-    /// <summary>What a node tells those who log in during a repair.</summary>
+    /// <summary>The reason with which a node refuses logins during a repair.</summary>
     public const string Refusal = "the node repairs its data folder";
 
     private const int ReasonCharsMax = 200;
 
-    /// <summary>How long the members are asked again. They may be starting too.</summary>
+    /// <summary>How long the other members are asked for a snapshot of the first group. They may be starting too.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>The same for a placement group. The node can run without it, and others may need the groups that are sound.</summary>
+    /// <summary>
+    /// How long they are asked for a snapshot of a placement group. This is shorter, because the node can run without that group, and other
+    /// nodes may be waiting for its sound groups.
+    /// </summary>
     private static readonly TimeSpan s_placedPatience = TimeSpan.FromSeconds(8);
 
     /// <summary>How long a node runs with damage that it could not repair, before it restarts for another attempt.</summary>
@@ -51,13 +54,29 @@ internal sealed class StateRepair(
     private static readonly TimeSpan s_ledFirst = TimeSpan.FromSeconds(5);
 
     private readonly HashSet<GroupId> _unrepaired = [];
-    private TaskCompletionSource<string> _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private bool _wasServed;
+    private Phase _phase;
+    private Attempt _attempt = new();
+
+    // How long the node runs with unrepaired damage before it looks for help again. Zero until a transfer from a member has failed.
+    private TimeSpan _restartDelay;
     private volatile string _work = "";
     private volatile HealthCondition? _condition;
 
     /// <summary>Called when a repair begins. It can take long.</summary>
     public event Action? Begun;
+
+    /// <summary>The steps of <see cref="StartAsync"/>, in their order.</summary>
+    private enum Phase
+    {
+        /// <summary>Raft starts from snapshots that nobody has verified. Any sign of damage ends this attempt.</summary>
+        FirstStart,
+
+        /// <summary>Raft does not run. Each snapshot is verified, and replaced if necessary.</summary>
+        Repairing,
+
+        /// <summary>Raft starts again, also with damage that could not be repaired.</summary>
+        SecondStart,
+    }
 
     /// <summary>What the repair does at the moment. Safe for concurrent use.</summary>
     public string Work => _work;
@@ -65,8 +84,8 @@ internal sealed class StateRepair(
     /// <summary>Which damage is not repaired, and what to do; null if there is none. Safe for concurrent use.</summary>
     public HealthCondition? Condition => _condition;
 
-    /// <summary>Whether this start has verified the states, and tried to fetch what they lack.</summary>
-    public bool HasRun { get; private set; }
+    /// <summary>Whether this start has verified the snapshots, and has tried to replace the damaged ones.</summary>
+    public bool HasRun => _phase != Phase.FirstStart;
 
     /// <summary>The groups whose repair has failed at this start.</summary>
     public IReadOnlySet<GroupId> Unrepaired => _unrepaired;
@@ -76,53 +95,22 @@ internal sealed class StateRepair(
     /// <param name="cancellationToken">Cancels the repair. The next one continues its transfer.</param>
     public async Task<T> StartAsync<T>(Func<T> start, CancellationToken cancellationToken)
     {
-        // An earlier call may have failed with a log that was replaced since.
-        _unrepaired.Clear();
-        HasRun = false;
-        _condition = null;
-        _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        BeginFirstStart();
         try
         {
             return start();
         }
-        catch (StorageException) when (_damage.Task.IsCompleted)
+        catch (StorageException) when (_attempt.HasFoundDamage)
         {
-            HasRun = true;
-            _damage = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            BeginRepair();
         }
 
-        _work = "reading its log";
         Begun?.Invoke();
         using (var log = ConsensusStore.Open(folder, peer, ns, logger))
         {
             foreach (var group in log.Groups.Where(static group => group.LatestSnapshot is not null || group.LacksSnapshot).ToArray())
             {
-                var snapshot = new SuspectSnapshot(
-                    log,
-                    group,
-                    MemberInfo.NodeOf(peer, log.Identity.Incarnation),
-                    work => _work = work,
-                    logger,
-                    pool.Time
-                );
-                if (
-                    !snapshot.IsUsable(cancellationToken)
-                    && await ReplaceAsync(snapshot, group.Id == GroupInfo.First ? s_patience : s_placedPatience, cancellationToken)
-                        .ConfigureAwait(false)
-                        is { } why
-                    && !snapshot.TryCorrect(cancellationToken)
-                    && !snapshot.TrySalvage()
-                )
-                {
-                    _unrepaired.Add(group.Id);
-                    GiveUp($"group {group.Id}: {why}");
-                }
-                else if (!(HasDamagedEntry(group) && snapshot.TrySalvage()) && snapshot.PrecedesDamagedEntry)
-                {
-                    // The others may have that entry only in their snapshots.
-                    snapshot.IndexMin = group.LastIndex.Next;
-                    _ = await ReplaceAsync(snapshot, s_placedPatience, cancellationToken).ConfigureAwait(false);
-                }
+                await RepairAsync(log, group, cancellationToken).ConfigureAwait(false);
             }
 
             if (_condition is null)
@@ -131,27 +119,31 @@ internal sealed class StateRepair(
             }
         }
 
-        _work = _condition is null ? "loading its state" : "starting with damage that no member could repair; see its log";
+        BeginSecondStart();
         return start();
     }
 
-    /// <summary>Lets a log report damage to its snapshots.</summary>
+    /// <summary>
+    /// Subscribes to the damage that a log finds in its snapshots. Ends the first start if the log is already known to be damaged.
+    /// </summary>
     /// <exception cref="StorageException">They must be verified first.</exception>
     public void Watch(WriteAheadLog log)
     {
-        Invariant.Check(!_damage.Task.IsCompleted);
+        Invariant.Check(_phase != Phase.Repairing && !_attempt.HasFoundDamage);
         if ((log.Snapshots.Parts.IsSuspect || log.Groups.Any(static group => group.LacksSnapshot || HasDamagedEntry(group))) && !HasRun)
         {
-            _damage.SetResult("");
+            _attempt.ReportDamage();
             throw new StorageException($"log {folder}: the stored state must be verified");
         }
 
-        var damage = _damage;
-        log.Snapshots.Parts.Damaged = reason => damage.TrySetResult(reason);
+        var attempt = _attempt;
+        log.Snapshots.Parts.Damaged = _ => attempt.ReportDamage();
     }
 
-    /// <summary>If the repair at the start has failed, waits for members that can help.</summary>
-    /// <exception cref="RestartException">There are some.</exception>
+    /// <summary>
+    /// If the repair at the start has failed, waits until another member could provide the state, and then asks for a restart of the node.
+    /// </summary>
+    /// <exception cref="RestartException">A member can help, and the next start will ask it.</exception>
     public async Task RestartAsync(RaftGroup group, CancellationToken stop)
     {
         if (_condition is null)
@@ -159,8 +151,7 @@ internal sealed class StateRepair(
             return;
         }
 
-        // If members have sent something unusable, another attempt will probably fail too.
-        await Task.Delay(_wasServed ? s_pause : TimeSpan.Zero, pool.Time, stop).ConfigureAwait(false);
+        await Task.Delay(_restartDelay, pool.Time, stop).ConfigureAwait(false);
 
         // With jitter, members with damage in other groups do not restart at the same time again.
         var retry = new Retry(1.5 * s_ledFirst, pool.Time);
@@ -171,8 +162,65 @@ internal sealed class StateRepair(
         throw new RestartException("the stored state is still damaged, and a start repairs that", null);
     }
 
-    /// <summary>Whether an entry is damaged that no other member may have.</summary>
+    /// <summary>Whether the log has a damaged entry, and the snapshot names no other member that could send it.</summary>
     private static bool HasDamagedEntry(GroupLog group) => group.HasUnknown && LastCopySalvage.IsAlone(group.ConfState);
+
+    /// <summary>Forgets the findings of an earlier start, whose log may have been replaced since.</summary>
+    private void BeginFirstStart()
+    {
+        _phase = Phase.FirstStart;
+        _attempt = new();
+        _unrepaired.Clear();
+        _condition = null;
+    }
+
+    private void BeginRepair()
+    {
+        Invariant.Check(_phase == Phase.FirstStart && _attempt.HasFoundDamage);
+        _phase = Phase.Repairing;
+        _attempt = new();
+        _work = "reading its log";
+    }
+
+    private void BeginSecondStart()
+    {
+        Invariant.Check(_phase == Phase.Repairing);
+        Invariant.Check(_unrepaired.Count == 0 || _condition is not null);
+        _phase = Phase.SecondStart;
+        _work = _condition is null ? "loading its state" : "starting with damage that no member could repair; see its log";
+    }
+
+    /// <summary>
+    /// Repairs one group. For an unusable snapshot, it tries the safest remedy first: the snapshot of another member, then the correction
+    /// of a flipped bit, and last, in a group without other members, giving up the damaged data.
+    /// </summary>
+    /// <remarks>
+    /// A sound snapshot may have to be replaced too. Node 1 has a snapshot at 10, and its entry 15 is damaged. Node 2 has compacted its log
+    /// up to 30, so it can no longer send entry 15. Node 1 therefore asks for a snapshot at 15 or later.
+    /// </remarks>
+    private async Task RepairAsync(WriteAheadLog log, GroupLog group, CancellationToken cancellationToken)
+    {
+        var self = MemberInfo.NodeOf(peer, log.Identity.Incarnation);
+        var snapshot = new SuspectSnapshot(log, group, self, work => _work = work, logger, pool.Time);
+        if (!snapshot.IsUsable(cancellationToken))
+        {
+            var patience = group.Id == GroupInfo.First ? s_patience : s_placedPatience;
+            var whyNotReplaced = await ReplaceAsync(snapshot, patience, cancellationToken).ConfigureAwait(false);
+            if (whyNotReplaced is not null && !snapshot.TryCorrect(cancellationToken) && !snapshot.TrySalvage())
+            {
+                _unrepaired.Add(group.Id);
+                GiveUp($"group {group.Id}: {whyNotReplaced}");
+                return;
+            }
+        }
+
+        var isSalvaged = HasDamagedEntry(group) && snapshot.TrySalvage();
+        if (!isSalvaged && snapshot.PrecedesDamagedEntry)
+        {
+            snapshot.IndexMin = group.LastIndex.Next;
+            _ = await ReplaceAsync(snapshot, s_placedPatience, cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     private async Task RequireLeaderAsync(RemoteNode member, CancellationToken cancellationToken)
     {
@@ -183,7 +231,10 @@ internal sealed class StateRepair(
         }
     }
 
-    /// <summary>Whether another member runs a damaged group. A learner has the state too.</summary>
+    /// <summary>
+    /// Whether another connected member has a leader, and a replica of a group that is damaged here. Learners count, because they have the
+    /// state too.
+    /// </summary>
     private async Task<bool> HasHelperAsync(RaftGroup group, CancellationToken stop)
     {
         foreach (var member in group.Status.Voters.Concat(group.Status.Learners).Except([group.Status.Node]))
@@ -238,7 +289,8 @@ internal sealed class StateRepair(
                 {
                     var (other, addresses) = find(member, directory) ?? throw new IOException("its address is unknown");
                     var remote = await pool.GetAsync(other, addresses).WaitAsync(cancellationToken).ConfigureAwait(false);
-                    // A leader would have sent a damaged entry.
+                    // At first, only a member with a leader may serve. That does not apply to the replacement of a damaged entry, which is
+                    // needed just when there is no leader to send it.
                     if (retry.Elapsed < s_ledFirst && snapshot.IndexMin == LogIndex.Zero)
                     {
                         await RequireLeaderAsync(remote, cancellationToken).ConfigureAwait(false);
@@ -253,7 +305,12 @@ internal sealed class StateRepair(
                     when (failure is RpcException or WetwareException or IOException or InvalidDataException or OperationCanceledException)
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    _wasServed |= isAsked && failure is not WetwareException { Reason: FailureReason.Denied };
+                    if (isAsked && failure is not WetwareException { Reason: FailureReason.Denied })
+                    {
+                        // A member was reached and could not help, so an immediate restart would probably fail in the same way.
+                        _restartDelay = s_pause;
+                    }
+
                     var why =
                         failure is OperationCanceledException ? "it does not answer"
                         : failure.Message.Contains(Refusal, StringComparison.Ordinal) ? "it repairs its own data"
@@ -267,5 +324,16 @@ internal sealed class StateRepair(
         }
 
         return reasons.Count > 0 ? string.Join("; ", reasons.Values) : "there is no other member";
+    }
+
+    /// <summary>One attempt to start Raft. Each has its own object, so that a late report about an earlier one has no effect.</summary>
+    private sealed class Attempt
+    {
+        private volatile bool _hasFoundDamage;
+
+        public bool HasFoundDamage => _hasFoundDamage;
+
+        /// <summary>Can be called on any thread.</summary>
+        public void ReportDamage() => _hasFoundDamage = true;
     }
 }

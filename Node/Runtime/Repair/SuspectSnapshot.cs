@@ -33,7 +33,7 @@ internal sealed class SuspectSnapshot(
 {
     private const int PieceBytes = Consensus.Limits.BackupPieceBytesMax;
 
-    /// <summary>Damaged payloads from which on one transfer of the state is faster than a call for each.</summary>
+    /// <summary>With this many damaged payloads, the whole snapshot is replaced, which is faster than a call for each payload.</summary>
     private const int FetchedPayloadsMax = 10_000;
 
     /// <summary>How long a member can take for an answer. It may have to store a snapshot first.</summary>
@@ -44,10 +44,10 @@ internal sealed class SuspectSnapshot(
     private long _told = time.GetTimestamp();
     private bool _isReplaced;
 
-    /// <summary>Whether it is still in use, and an entry after it is damaged.</summary>
+    /// <summary>Whether the node's own snapshot is still in use, and a log entry after it is damaged.</summary>
     public bool PrecedesDamagedEntry => !_isReplaced && group.HasUnknown && _own.Metadata.Index <= group.LastIndex;
 
-    /// <summary>An entry after it that its replacement must contain.</summary>
+    /// <summary>The lowest index that a replacement may have; zero if any snapshot will do that is as new as the own one.</summary>
     public LogIndex IndexMin { get; set; }
 
     /// <summary>Reads the snapshot with all its parts, and returns whether the group can run with it.</summary>
@@ -173,12 +173,18 @@ internal sealed class SuspectSnapshot(
 
         Require(intake.End(results.Crc, out var fetched));
         Check(fetched!);
+        var promised = group.HardState;
         Use(fetched!);
+
+        // A repair must not let the node vote twice: the term never falls, and the vote changes only with the term.
+        Invariant.Check(
+            group.HardState.Term > promised.Term || (group.HardState.Term == promised.Term && group.HardState.Vote == promised.Vote)
+        );
         _isReplaced = true;
         return metadata.Index;
     }
 
-    /// <summary>What the log knows about the snapshot with which it begins.</summary>
+    /// <summary>Returns a stand-in for a missing snapshot, with the index and the term of the entry before the log.</summary>
     private static Snapshot Lost(GroupLog group)
     {
         _ = group.Term(group.FirstIndex.Previous, out var term);
@@ -235,7 +241,11 @@ internal sealed class SuspectSnapshot(
         }
     }
 
-    /// <summary>Compares a snapshot with the last committed entry that it must contain. Its member may have diverged unawares.</summary>
+    /// <summary>Refuses a fetched snapshot that contradicts what this node has committed.</summary>
+    /// <remarks>
+    /// This node has committed entry 20 in term 3. The sender was elected with the help of an old copy of a data folder, and its snapshot
+    /// at 30 has term 4 at index 20. The sender may not know of that fork. Taking its snapshot would destroy an acknowledged write.
+    /// </remarks>
     private void RequireSameHistory(LogIndex snapshot, TermHistory terms)
     {
         var index = new LogIndex(Math.Min(snapshot.Value, Math.Min(group.HardState.Commit.Value, group.LastIndex.Value)));
@@ -247,7 +257,12 @@ internal sealed class SuspectSnapshot(
         Require(terms.Contradicts(index, term) ? $"it lacks entry {index}, which this node has committed" : null);
     }
 
-    /// <summary>Whether it is certain that the entries after a snapshot follow it, or that they do not.</summary>
+    /// <summary>Whether the log can tell if its entries after a fetched snapshot continue that snapshot.</summary>
+    /// <remarks>
+    /// The log has entries up to 30, and has committed 10. The snapshot ends at entry 20 of term 4. If the own entry 20 has term 4, entries
+    /// 21 to 30 stay. If it has term 3, they go. If its term is lost, keeping them could mix two histories, and dropping them could lose
+    /// acknowledged entries.
+    /// </remarks>
     private bool CanPlace(LogIndex index, Term term)
     {
         var own = group.ReadTerms();
@@ -276,7 +291,8 @@ internal sealed class SuspectSnapshot(
             group.Offer(fetched);
         }
 
-        // Otherwise its entry is damaged, and the next start finds the snapshot.
+        // In the remaining case, the snapshot ends behind a damaged entry. The next start finds its file, and drops the entries that it
+        // contains.
         log.Snapshots.Prune(group);
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Wetware.Core;
 using Wetware.Core.Threading;
 
 namespace Wetware.Client;
@@ -18,7 +19,9 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// <summary>Batches in flight. A single one would leave the leader idle while its answer is under way.</summary>
     public const int InFlightMax = 2;
 
-    /// <summary>Waiting commands, and their bytes, whose own cost exceeds that of a batch.</summary>
+    /// <summary>
+    /// With this many waiting commands, or this many bytes, a second batch is worth its overhead even if the cluster is near.
+    /// </summary>
     private const int GatheredMax = 512;
     private const int GatheredBytesMax = 64 << 10;
 
@@ -36,10 +39,10 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     // When the latest batch started. Guarded by the lock of the base class.
     private long _startedAt;
 
-    // Whether that batch has several callers.
+    // Whether the latest batch has several callers.
     private volatile bool _isJoined;
 
-    // Whether the latest answer came within the time of a near cluster.
+    // Whether the latest batch was answered within s_nearMax.
     private volatile bool _isNear;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -47,7 +50,10 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// <summary>Whether a second batch could overtake the first, so that it must wait.</summary>
     protected virtual bool CouldOvertake => false;
 
-    /// <summary>Two small batches cost a near cluster twice as much as one, and end no sooner.</summary>
+    /// <summary>
+    /// Whether to start a batch while another is in flight. If the cluster answers quickly, two small batches cost twice as much as one and
+    /// end no sooner, so the commands wait.
+    /// </summary>
     private bool IsWorthAnotherBatch =>
         !(_isJoined && _isNear)
         || Waiting >= GatheredMax
@@ -66,7 +72,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// <summary>Runs after the callers of a batch, and gives its place to the commands that wait.</summary>
     void IWorkItem.Run()
     {
-        Interlocked.Decrement(ref _resuming);
+        Invariant.Check(Interlocked.Decrement(ref _resuming) >= 0);
         Release();
     }
 
@@ -161,7 +167,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     private void Release()
     {
-        Interlocked.Decrement(ref allInFlight.Value);
+        Invariant.Check(Interlocked.Decrement(ref allInFlight.Value) >= 0);
         Complete();
     }
 }

@@ -8,13 +8,21 @@ using Wetware.Protocol;
 namespace Wetware.Client;
 
 /// <summary>
-/// Sends commands to one placement group, each with effect exactly once. A command contains a command session and a number. So a command
-/// whose outcome is unknown can be sent again, through the same node or another one. Safe for concurrent use.
+/// Sends commands to one placement group, so that each takes effect exactly once. Each command carries the id of a command session and a
+/// number, and the state machine remembers its reply under these. So a command whose outcome is unknown can be sent again, through any
+/// node. Safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// A client sends a publish as number 7 of session 40. Leader 1 commits it at index 20, and crashes before it answers. The client sends the
+/// same bytes to leader 2, which commits them at index 22. The machine recognizes number 7, publishes nothing, and repeats the reply of
+/// index 20. Invariant: a command gets a new number only after a reply has refused it.
+/// </remarks>
 /// <typeparam name="TStatus">The status of a reply.</typeparam>
 internal abstract class CommandSender<TStatus>
 {
-    /// <summary>How long another node can take over from one that refuses commands, because its disk is full or has failed.</summary>
+    /// <summary>
+    /// How long a command is retried while nodes refuse it because a disk is full or has failed. In this time, a sound node can take over.
+    /// </summary>
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
 
     /// <summary>
@@ -33,13 +41,39 @@ internal abstract class CommandSender<TStatus>
     protected CommandSender(ICommandTarget target, GroupId group, int places) =>
         (_target, _group, _sessions) = (target, group, new CommandSessions(OpenSessionAsync, places));
 
+    /// <summary>What the retry loop does next.</summary>
+    private enum Step : byte
+    {
+        /// <summary>Takes a number in a command session, encodes the command with it, and sends it.</summary>
+        Encode,
+
+        /// <summary>Sends the same bytes again, so that the state machine can recognize a duplicate.</summary>
+        Resend,
+    }
+
+    /// <summary>What the failed attempts of a command may have done. It decides which failure the caller gets.</summary>
+    private enum Effect : byte
+    {
+        /// <summary>No attempt has taken effect. The caller can safely repeat the command.</summary>
+        None,
+
+        /// <summary>An attempt may have taken effect. Only a reply to the same number can tell.</summary>
+        Unknown,
+
+        /// <summary>The command is idempotent, so it does not matter.</summary>
+        Harmless,
+    }
+
     /// <summary>After this time, a command is not sent again.</summary>
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
     /// <summary>Whether a command can be sent without waiting for a session.</summary>
     public bool HasSession => _sessions.IsOpen;
 
-    /// <summary>Whether a command keeps its place behind those in flight. While they wait for a session, they get it in any order.</summary>
+    /// <summary>
+    /// Whether a command that is sent now stays behind those in flight. It may not while commands wait for the first session, or while the
+    /// route to the leader changes.
+    /// </summary>
     public bool KeepsOrder => HasSession && !_target.IsRerouting;
 
     /// <summary>What a command waits for, in the message of a timeout.</summary>
@@ -54,17 +88,21 @@ internal abstract class CommandSender<TStatus>
         cancellationToken.ThrowIfCancellationRequested();
         CommandSessions.Place? place = null;
         Retry? retry = null;
-        var (bytes, attempts) = (ReadOnlyMemory<byte>.Empty, default(Attempts));
+        var step = Step.Encode;
+        var bytes = ReadOnlyMemory<byte>.Empty;
+        var attempts = default(Attempts);
         try
         {
             while (true)
             {
-                if (bytes.IsEmpty)
+                if (step == Step.Encode)
                 {
+                    Invariant.Check(place is null);
                     place = command.IsIdempotent ? null : await _sessions.TakeAsync(cancellationToken).ConfigureAwait(false);
                     command.Level = _target.LevelOf(_group);
                     bytes = command.Encode(place?.Session.Id ?? 0, place?.Number ?? 0);
                     attempts = new Attempts(this, command.IsIdempotent);
+                    step = Step.Resend;
                 }
 
                 Outcome outcome;
@@ -99,7 +137,7 @@ internal abstract class CommandSender<TStatus>
                 if (command.TryFallBack(status))
                 {
                     Release(ref place);
-                    bytes = default;
+                    step = Step.Encode;
                     continue;
                 }
 
@@ -108,12 +146,17 @@ internal abstract class CommandSender<TStatus>
                     return status;
                 }
 
-                // The cluster closes sessions that were idle for long. A command that was sent once and rejected had no effect, and can be
-                // sent again in a new session.
+                // The cluster has closed the session, with its replies. If no earlier attempt can have taken effect, the command starts
+                // again in a new session. Otherwise, it must fail: attempt 1 may have been applied at index 20 and the session closed at
+                // 21, and under a new number the command would be applied twice.
                 _sessions.Forget(place.Value.Session);
-                (place, bytes) = attempts.IsInDoubt
-                    ? throw attempts.Fail("the cluster has forgotten the session; whether the command took effect is not known")
-                    : (default(CommandSessions.Place?), ReadOnlyMemory<byte>.Empty);
+                if (attempts.IsInDoubt)
+                {
+                    throw attempts.Fail("the cluster has forgotten the session; whether the command took effect is not known");
+                }
+
+                place = null;
+                step = Step.Encode;
             }
         }
         finally
@@ -142,21 +185,22 @@ internal abstract class CommandSender<TStatus>
         }
     }
 
-    /// <summary>The number of the session contains a part of a secret, so that other clients cannot guess it and use the session.</summary>
+    /// <summary>
+    /// Opens a session with a random secret. The id of the session contains a part of it, so that other clients cannot guess the id.
+    /// </summary>
     private Task<ulong> OpenSessionAsync() => OpenSessionAsync(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
     /// <summary>What the attempts of one command have shown, and when they end.</summary>
     private struct Attempts(CommandSender<TStatus> sender, bool isIdempotent)
     {
         private readonly long _started = Stopwatch.GetTimestamp();
-        private long _refusedAt;
+        private Effect _effect = isIdempotent ? Effect.Harmless : Effect.None;
+
+        // When a node first refused the command; null if none has.
+        private long? _refusedAt;
 
         /// <summary>Whether an attempt with an unknown outcome may have taken effect.</summary>
-        public bool IsInDoubt
-        {
-            readonly get;
-            set => field = value && !isIdempotent;
-        }
+        public readonly bool IsInDoubt => _effect == Effect.Unknown;
 
         public readonly TimeSpan Left =>
             TimeSpan.FromMilliseconds(Math.Clamp((sender.OutageMax - Elapsed).TotalMilliseconds, 0, int.MaxValue));
@@ -166,11 +210,16 @@ internal abstract class CommandSender<TStatus>
         /// <exception cref="WetwareException">There will be no further attempt.</exception>
         public void CountFailure(in Outcome outcome)
         {
-            IsInDoubt |= outcome.Kind == OutcomeKind.Unknown;
+            Invariant.Check(outcome.Kind != OutcomeKind.Committed);
+            if (outcome.Kind == OutcomeKind.Unknown)
+            {
+                Doubt();
+            }
+
             if (outcome.Kind == OutcomeKind.Refused)
             {
-                _refusedAt = _refusedAt == 0 ? Stopwatch.GetTimestamp() : _refusedAt;
-                if (sender._target.IsRecovering ? Elapsed > sender.OutageMax : Stopwatch.GetElapsedTime(_refusedAt) > s_refusedMax)
+                var refusedAt = _refusedAt ??= Stopwatch.GetTimestamp();
+                if (sender._target.IsRecovering ? Elapsed > sender.OutageMax : Stopwatch.GetElapsedTime(refusedAt) > s_refusedMax)
                 {
                     var refusal = sender.Refuse(outcome);
                     throw IsInDoubt ? new WetwareException(FailureReason.OutcomeUnknown, outcome.Reason, refusal.InnerException) : refusal;
@@ -186,7 +235,7 @@ internal abstract class CommandSender<TStatus>
         /// <summary>The failure of an attempt that was not answered before its deadline or its cancellation.</summary>
         public Exception Unanswered(CancellationToken stop)
         {
-            IsInDoubt = true;
+            Doubt();
             return stop.IsCancellationRequested ? new OperationCanceledException(stop) : Expire("no node has answered");
         }
 
@@ -194,5 +243,14 @@ internal abstract class CommandSender<TStatus>
 
         public readonly WetwareException Fail(string message) =>
             new(IsInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Unavailable, message);
+
+        /// <summary>Records an attempt whose outcome is unknown. No later failure takes that back.</summary>
+        private void Doubt()
+        {
+            if (_effect == Effect.None)
+            {
+                _effect = Effect.Unknown;
+            }
+        }
     }
 }

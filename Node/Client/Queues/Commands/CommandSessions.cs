@@ -1,12 +1,18 @@
+using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
 /// <summary>
-/// The command sessions of one sender, and their free places. The machine keeps <see cref="QueueLimits.SessionWindow"/> replies per
-/// session, so many concurrent commands need several sessions. Safe for concurrent use.
+/// The command sessions of one sender, and their free places. A place is a slot in which the state machine keeps the reply to one command.
+/// A session has <see cref="QueueLimits.SessionWindow"/> of them, so many concurrent commands need several sessions. Safe for concurrent
+/// use.
 /// </summary>
+/// <remarks>
+/// With a window of W, the first place serves the numbers 1, 1 + W, 1 + 2W and so on. Number 1 + W overwrites the reply to number 1. So it
+/// is given out only when the caller of number 1 has stopped retrying.
+/// </remarks>
 /// <param name="open">Opens a session, and returns its number.</param>
 /// <param name="places">The places that are used in the window of each session. Each keeps a reply.</param>
 internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
@@ -19,13 +25,18 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     private readonly Lock _gate = new();
     private readonly Queue<Place> _free = new();
 
-    /// <summary>Invariant: none is completed, and there are some only while no place is free.</summary>
+    /// <summary>
+    /// The callers that wait for a place. Invariant: none of their tasks is completed, and there are waiters only while no place is free.
+    /// </summary>
     private readonly LinkedList<TaskCompletionSource<Place>> _waiters = new();
     private bool _isOpening;
     private int _sessions;
     private volatile bool _isUsed;
 
-    /// <summary>Whether a command has ended in a session. The first one has to wait for that, and later ones must not pass it.</summary>
+    /// <summary>
+    /// Whether a command has finished in one of the sessions. Until then, commands may be waiting for the first session, and a later one
+    /// could overtake them.
+    /// </summary>
     public bool IsOpen => _isUsed;
 
     /// <summary>Takes a number that no command in progress uses. Opens another session if there is none.</summary>
@@ -54,6 +65,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     {
         lock (_gate)
         {
+            Invariant.Check((place.Number - 1) % QueueLimits.SessionWindow < (ulong)places);
             _isUsed = true;
             if (!place.Session.IsForgotten)
             {
@@ -69,6 +81,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
         {
             _sessions -= session.IsForgotten ? 0 : 1;
             session.IsForgotten = true;
+            Invariant.Check(_sessions >= 0);
             OpenIfNeeded();
         }
     }
@@ -96,6 +109,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     {
         if (_waiters.First is { } first)
         {
+            Invariant.Check(_free.Count == 0);
             _waiters.RemoveFirst();
             first.Value.SetResult(place);
         }
@@ -117,7 +131,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
 
     private async Task OpenAsync()
     {
-        // Not under the lock.
+        // The caller holds the lock, so the session is opened on another thread.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {
@@ -134,7 +148,9 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     {
         lock (_gate)
         {
-            // All at once, or a command could wait for a place that a later one finds.
+            Invariant.Check(_isOpening && _sessions < SessionsMax);
+
+            // All places are offered under one lock. Otherwise, a new command could take one before an older waiter.
             _sessions++;
             for (var number = 1UL; number <= (ulong)places; number++)
             {

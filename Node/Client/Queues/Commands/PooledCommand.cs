@@ -9,15 +9,23 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Client;
 
 /// <summary>
-/// A command from the API to its reply: its operations, their encoding, and what the machine has answered. Reused. Its caller returns it
-/// after a reply. After an exception, an attempt may still be using it, so it is left to the garbage collector.
+/// A queue command on its way from the API to its reply: its operations, their encoding, and the answer. The objects are pooled. The caller
+/// calls <see cref="Return"/> after a reply, but not after an exception.
 /// </summary>
+/// <remarks>
+/// Say a caller cancels while the connection is still sending the encoded bytes. If the object went back to the pool, the next command
+/// would overwrite them, and the node would receive a mix of both. So after an exception, the object is left to the garbage collector.
+/// </remarks>
 internal sealed class PooledCommand : PendingCommand<QueueStatus>
 {
-    // A single operation and its outcome are fields, because a thousand commands in flight fit no processor's cache.
+    // Most commands have one operation. It and its outcome are fields, not lists, which saves cache misses when a thousand commands are in
+    // flight.
     private QueueOperation _one;
     private OperationResult _oneOutcome;
     private int _count;
+
+    // The operations of a transaction with more than one; null otherwise. A short list is _few, which stays with this object. A long one is
+    // rented.
     private OperationList? _several;
     private OperationList? _few;
     private QueueCommand? _given;
@@ -26,10 +34,12 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     private PooledBuffer? _trace;
     private CommandPlace? _place;
     private bool _isStable;
-    private bool _hasOutcomes;
+    private Stage _stage;
     private Runs _runs;
 
-    /// <summary>A command that is not a plain transaction in one group; null for such a transaction.</summary>
+    /// <summary>
+    /// The command as its caller gave it; null for a plain transaction in one group, which <see cref="Operations"/> holds instead.
+    /// </summary>
     public QueueCommand? Given => _given;
 
     /// <summary>The operations of a plain transaction; empty for other commands.</summary>
@@ -50,13 +60,15 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     /// <summary>The results of <see cref="Operations"/>; empty unless the transaction has succeeded.</summary>
     public Span<OperationResult> Outcomes =>
         _several is null
-            ? new Span<OperationResult>(ref _oneOutcome)[..(_hasOutcomes ? _count : 0)]
+            ? new Span<OperationResult>(ref _oneOutcome)[..(_stage == Stage.Succeeded ? _count : 0)]
             : CollectionsMarshal.AsSpan(_several.Outcomes);
 
     /// <summary>The number of leased messages.</summary>
     public int Messages { get; private set; }
 
-    /// <summary>The encoded reply; empty if the command has only a part of one. Valid until <see cref="Return"/>.</summary>
+    /// <summary>
+    /// The encoded reply; empty if the command was sent in a batch, whose reply it shares. Valid until <see cref="Return"/>.
+    /// </summary>
     public ReadOnlyMemory<byte> Reply { get; private set; }
 
     /// <summary>Bytes of the payloads, keys and headers of <see cref="Operations"/>. No limit has been checked yet.</summary>
@@ -80,6 +92,8 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     public static PooledCommand Transact(int operations, bool isStable = false)
     {
         var pending = Pool<PooledCommand>.Rent();
+        Invariant.Check(pending._stage == Stage.Pooled);
+        pending._stage = Stage.Unanswered;
         pending._isStable = isStable;
         if (operations > 1)
         {
@@ -161,7 +175,8 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
             return;
         }
 
-        (_copies, _isStable) = (PooledBuffer.Rent(), true);
+        _copies = PooledBuffer.Rent();
+        _isStable = true;
         _copies.Reserve(checked((int)bytes));
         foreach (ref var operation in Operations)
         {
@@ -169,7 +184,9 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         }
     }
 
-    /// <summary>Adds the context of a span to its new messages, once.</summary>
+    /// <summary>
+    /// Adds the trace context of a span to the headers of the messages that the command publishes. Has no effect once it has added one.
+    /// </summary>
     public void AddTrace(Activity trace)
     {
         if (_trace is not null)
@@ -189,7 +206,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         }
     }
 
-    /// <summary>Directs a command for one queue to the group where that is now.</summary>
+    /// <summary>Directs a command for a single queue to the placement group to which that queue has moved.</summary>
     public void Follow(QueueMoves moves)
     {
         _given = _given is null ? null : moves.Follow(_given);
@@ -202,6 +219,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
     public override ReadOnlyMemory<byte> Encode(ulong session, ulong number)
     {
+        Invariant.Check(_stage != Stage.Pooled);
         PeerText.Require("a command", Bytes, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         (_encoded ??= PooledBuffer.Rent()).Clear();
         var place = _place ?? new(session, number);
@@ -225,7 +243,11 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         return _encoded.Written;
     }
 
-    /// <summary>A node can tell a level that the group has not reached yet, while the cluster is being upgraded.</summary>
+    /// <summary>Switches to the plain encoding if the group has refused the compact one as malformed.</summary>
+    /// <remarks>
+    /// During an upgrade, node 1 reports level 8, while group 5 is still at level 7. Group 5 cannot read a command with runs, and refuses
+    /// it without any effect. The caller must not see that as an error.
+    /// </remarks>
     public override bool TryFallBack(QueueStatus status)
     {
         if (status != QueueStatus.Malformed || _runs != Runs.Sent)
@@ -275,9 +297,10 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
     public void Return()
     {
+        Invariant.Check(_stage != Stage.Pooled);
+        _stage = Stage.Pooled;
         _one = default;
         _count = 0;
-        _hasOutcomes = false;
         _runs = Runs.None;
         _several?.Clear();
         _copies?.Return();
@@ -289,29 +312,58 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
             _several?.Return();
         }
 
-        (_several, _given, _copies, _encoded, _place) = (null, null, null, null, null);
-        (Reply, Messages) = (default, 0);
+        _several = null;
+        _given = null;
+        _copies = null;
+        _encoded = null;
+        _place = null;
+        Reply = default;
+        Messages = 0;
         Reset();
         Pool<PooledCommand>.Return(this);
     }
 
-    /// <summary>Makes room for the outcomes that go with <see cref="Status"/>.</summary>
+    /// <summary>
+    /// Enters the stage that <see cref="Status"/> implies, and returns the room for the outcomes: none unless the command has succeeded.
+    /// </summary>
     private Span<OperationResult> PrepareOutcomes()
     {
-        _hasOutcomes = Status == QueueStatus.Ok;
+        Invariant.Check(_stage != Stage.Pooled);
+        _stage = Status == QueueStatus.Ok ? Stage.Succeeded : Stage.Rejected;
         if (_several is not null)
         {
-            CollectionsMarshal.SetCount(_several.Outcomes, _hasOutcomes ? Operations.Length : 0);
+            CollectionsMarshal.SetCount(_several.Outcomes, _stage == Stage.Succeeded ? Operations.Length : 0);
         }
 
         return Outcomes;
     }
 
-    /// <summary>Whether an encoding of the command has had runs or ranges.</summary>
+    /// <summary>The life of the object between two visits to its pool.</summary>
+    private enum Stage : byte
+    {
+        /// <summary>Nobody may use it. Invariant: it is neither encoded, answered nor returned in this stage.</summary>
+        Pooled,
+
+        /// <summary>A caller has rented it, and no reply has arrived.</summary>
+        Unanswered,
+
+        /// <summary>The last reply has refused the command. It can be sent again, for example to the group to which its queue has moved.</summary>
+        Rejected,
+
+        /// <summary>The last reply has an outcome for each operation.</summary>
+        Succeeded,
+    }
+
+    /// <summary>Whether the command has used the compact encoding of cluster level 8, which joins similar operations to runs and ranges.</summary>
     private enum Runs : byte
     {
+        /// <summary>No attempt has used it.</summary>
         None,
+
+        /// <summary>An attempt has used it.</summary>
         Sent,
+
+        /// <summary>The group has refused it, so all further attempts use the plain encoding.</summary>
         Refused,
     }
 }

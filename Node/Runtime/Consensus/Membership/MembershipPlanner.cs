@@ -59,10 +59,11 @@ internal sealed class MembershipPlanner(
     /// <summary>Whether a majority of these voters is running.</summary>
     public bool HasMajorityUp(IReadOnlyCollection<NodeId> voters) => voters.Count(IsUp) > voters.Count / 2;
 
-    /// <summary>
-    /// Whether a member was heard of lately, and by this leader: a new one must not take a member that its predecessor had lost for one
-    /// that is up.
-    /// </summary>
+    /// <summary>Whether a member has answered this leader, and did so recently.</summary>
+    /// <remarks>
+    /// A new leader counts silence from zero. Say node 3 has been down for an hour when node 2 is elected. By its silence alone, node 3
+    /// would look alive, and node 2 could remove node 1, which leaves one running voter of two.
+    /// </remarks>
     public bool IsUp(NodeId member) =>
         member == node.Id
         || (watch.SilentTicks(member) < policy.GoneTicks && node.TryProgress(member, out var progress) && progress.Match > LogIndex.Zero);
@@ -107,7 +108,9 @@ internal sealed class MembershipPlanner(
     public static ConfChangeV2 Change(ConfChangeType type, NodeId member, MemberInfo? info = null) =>
         new(ConfChangeTransition.Auto, [new ConfChangeSingle(type, member)], info?.Encode() ?? default);
 
-    /// <summary>Replaces the old member of a machine that lost its disk.</summary>
+    /// <summary>
+    /// Replaces the old member of a machine that has lost its disk, and has joined again as a learner with a new member number.
+    /// </summary>
     private PlannedChange? TakePlaces()
     {
         foreach (var learner in node.ConfState.Learners)
@@ -156,7 +159,8 @@ internal sealed class MembershipPlanner(
             return null;
         }
 
-        // A node whose old member still votes waits for that place. Otherwise, there would be an additional dead voter.
+        // A learner whose machine still has a vote under its old member number gets that vote later. If it got a new one, the dead member
+        // would remain as an additional voter.
         var chosen = Fit()
             .Where(learner => !SucceedsVoter(learner))
             .OrderBy(learner => node.ConfState.Voters.Count(voter => ZoneOf(voter) == policy.ZoneOf(learner)))
@@ -215,7 +219,8 @@ internal sealed class MembershipPlanner(
 
             if (watch.DepartureOf(voter) >= Departure.Leaving && Stays(node.Id) && KnowsWhoIsUp)
             {
-                // Of three voters with one down, the other two would be no majority. So the one that is down goes first.
+                // Of the voters 1, 2 and 3, let node 3 be down while node 2 leaves. Demoting node 2 would leave nodes 1 and 3, of which
+                // only one runs: no majority. So node 3 is demoted first, and node 2 in a later step.
                 var demoted = HasMajorityUp(voters.Remove(voter)) ? voter : voters.First(other => !IsUp(other));
                 return new(MemberChangeReason.Handover, Change(ConfChangeType.AddLearnerNode, demoted), demoted, default);
             }
@@ -250,7 +255,9 @@ internal sealed class MembershipPlanner(
         return null;
     }
 
-    /// <summary>Moves a vote to a zone with at least two voters less. The former voter stays as a learner.</summary>
+    /// <summary>
+    /// Moves a vote from the zone with the most voters to a zone that has at least two fewer. The former voter stays as a learner.
+    /// </summary>
     private PlannedChange? Spread()
     {
         var voters = node.ConfState.Voters;
@@ -277,7 +284,7 @@ internal sealed class MembershipPlanner(
     {
         foreach (var learner in node.ConfState.Learners)
         {
-            // Its machine may have returned with another disk, and got a vote before this member counted as gone.
+            // A silent learner is removed early if its machine has returned with another disk, and votes under a new member number.
             var silent = watch.SilentTicks(learner);
             if (silent >= policy.DeadTicks || (silent >= policy.GoneTicks && IsSucceeded(learner)))
             {

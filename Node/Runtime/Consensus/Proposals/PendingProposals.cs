@@ -24,14 +24,20 @@ internal sealed class PendingProposals
             DropFrom(proposal.Index);
         }
 
+        Invariant.Check(proposal.Index > LogIndex.Zero);
         _waiting.Enqueue(proposal);
         _last = proposal.Index;
         _nextDeadline = Math.Min(_nextDeadline, proposal.Deadline);
     }
 
     /// <summary>
-    /// Called before an entry is applied. Returns its proposal if this node made it. The caller must complete and release the proposal.
+    /// Called for each applied entry. Returns its proposal if this node made it. The caller must complete and release the proposal.
     /// </summary>
+    /// <remarks>
+    /// The index alone does not identify a proposal. Leader 1 appends command A at index 20 in term 3, and is cut off. Leader 2 commits
+    /// command B at index 20 in term 4. When node 1 applies entry 20, the header shows that it is not A. Otherwise, the caller of A would
+    /// get the reply to B.
+    /// </remarks>
     public Proposal? Applied(LogIndex index, EntryHeader header)
     {
         while (_waiting.TryPeek(out var first) && first.Index <= index)
@@ -60,7 +66,13 @@ internal sealed class PendingProposals
         }
     }
 
-    /// <summary>Completes proposals whose time is over as unknown. They leave the queue when their index is applied.</summary>
+    /// <summary>
+    /// Completes the proposals whose deadline has passed with an unknown outcome. They leave the queue when their index is applied.
+    /// </summary>
+    /// <remarks>
+    /// They must not be reported as dropped. Entry 20 may be on a majority already, with only the acknowledgements delayed, and then it is
+    /// committed after its deadline.
+    /// </remarks>
     public void Expire(long now)
     {
         if (now < _nextDeadline)

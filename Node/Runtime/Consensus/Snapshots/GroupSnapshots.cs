@@ -37,7 +37,10 @@ internal sealed class GroupSnapshots(
     /// <summary>Bytes that a snapshot must free on a full disk to be worth its writing.</summary>
     private const long FreedBytesMin = 1 << 20;
 
-    /// <summary>Bytes of log from which on a snapshot no longer counts as early. See <see cref="IStateMachine.CaptureEarly"/>.</summary>
+    /// <summary>
+    /// A snapshot of a shorter log than this, in bytes, counts as early: it need not be smaller than the log. See
+    /// <see cref="IStateMachine.CaptureEarly"/>.
+    /// </summary>
     private const long EarlyLogBytesMax = 8 << 20;
 
     /// <summary>The interval at which the size of the state is checked, in ticks.</summary>
@@ -50,11 +53,13 @@ internal sealed class GroupSnapshots(
     private LogIndex _applied;
     private bool _isRenewing;
     private long _renewedBytes;
+
+    // The index of the newest snapshot, including one that is captured and not yet stored.
     private LogIndex _latest;
     private long _latestBytes;
     private long _stateBytes;
 
-    // The part of the last snapshot that is in its own file.
+    // The bytes that the last snapshot wrote to its own file, without the payload files that it only refers to.
     private long _writtenBytes;
 
     // Bytes of the log that only members which catch up need. Another snapshot would not remove them.
@@ -62,21 +67,62 @@ internal sealed class GroupSnapshots(
     private LogIndex _appliedAtTick;
     private bool _isCompacting;
     private uint _ticks;
-    private bool _isStoring;
+    private Stage _stage;
     private int _pause;
     private int _retryTicks;
     private uint _failedAt;
 
-    // The members at the last snapshot. A node to which a placed group returns cannot use a snapshot from before it left.
+    // The members at the last snapshot; null if that one failed. A placement group takes a new snapshot whenever they change. Say node 3
+    // deletes its replica at index 50, and gets the group back at 60. It ignores a snapshot at 40, which is from before it left.
     private ConfState? _members = node.ConfState;
 
-    /// <summary>Whether work on the state is in progress or due.</summary>
-    public bool IsBusy => _isStoring || _isRenewing || _isCompacting || _pause > 0 || _wanted.Count > 0 || Reservations > 0;
+    /// <summary>How far the next snapshot has come. Invariant: there is at most one, because a machine allows one capture at a time.</summary>
+    private enum Stage
+    {
+        /// <summary>No snapshot is in progress.</summary>
+        Idle,
+
+        /// <summary>The state is captured. <see cref="Store"/> or <see cref="Discard"/> must follow.</summary>
+        Captured,
+
+        /// <summary>Another thread writes the captured state.</summary>
+        Writing,
+    }
+
+    /// <summary>Why a snapshot is taken.</summary>
+    private enum Reason
+    {
+        None,
+
+        /// <summary>A new member needs a snapshot whose configuration contains it.</summary>
+        NewMember,
+
+        /// <summary>A caller of <see cref="Want"/> waits.</summary>
+        Requested,
+
+        /// <summary>The members of a placement group have changed since the last snapshot.</summary>
+        MembersChanged,
+
+        /// <summary>The idle machine holds far more memory than its state needs. Loading a snapshot will free that.</summary>
+        UnusedMemory,
+
+        /// <summary>The log, or the last snapshot, is large in comparison with the state.</summary>
+        Size,
+
+        /// <summary>The disk is full, and a snapshot frees room.</summary>
+        DiskFull,
+
+        /// <summary>The last snapshot has failed, and only a successful one ends the health condition.</summary>
+        Retry,
+    }
+
+    /// <summary>Whether a snapshot, a reload or a compaction of the state is in progress or expected.</summary>
+    public bool IsBusy => IsStoring || _isRenewing || _isCompacting || _pause > 0 || _wanted.Count > 0 || Reservations > 0;
 
     /// <summary>Whether a state is captured and not yet stored. There can be one at a time.</summary>
-    public bool IsStoring => _isStoring;
+    public bool IsStoring => _stage != Stage.Idle;
 
-    /// <summary>The backups that are about to capture the state. No snapshot is due meanwhile.</summary>
+    /// <summary>The number of backups that are about to capture the state. While there is one, no other snapshot starts.</summary>
     public int Reservations { get; set; }
 
     /// <summary>Whether the last snapshot could not be stored. Other threads may read an old value.</summary>
@@ -91,7 +137,8 @@ internal sealed class GroupSnapshots(
         && _stateBytes <= Limits.TrimStateBytesMax
         && machine.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
 
-    // The disk is full, and much of what it holds was removed from the state, or is in its files too. Or the log has no other way to go on.
+    // Whether the disk is full and a new snapshot would free room: the stored data is much larger than the state, or the log is larger than
+    // what the snapshot would write. If the log has no room left to continue, any log of some size counts.
     private bool FreesRoom =>
         log.Trouble == DiskFault.Full
         && !_isCompacting
@@ -132,7 +179,9 @@ internal sealed class GroupSnapshots(
         log.ExpectSnapshot(id, written, written - _writtenBytes);
     }
 
-    /// <summary>Lets the machine free memory and disk while it gets no commands, each of which would free some.</summary>
+    /// <summary>
+    /// Lets the machine free unused memory and disk: one step in each tick, or several if no entry was applied since the last tick.
+    /// </summary>
     private void Compact(LogIndex applied)
     {
         _isCompacting = machine.Compact();
@@ -239,27 +288,34 @@ internal sealed class GroupSnapshots(
             Answer(stored);
         }
 
-        if (_isStoring || _pause > 0 || applied == _latest || Reservations > 0)
+        if (IsStoring || _pause > 0 || applied == _latest || Reservations > 0)
         {
             return;
         }
 
-        // A new member needs a snapshot whose configuration contains it. One that only frees disk waits until the state is compact.
-        if (
-            !node.NeedsNewerSnapshot
-            && _wanted.Count == 0
-            && (!settings.IsPlaced || ReferenceEquals(_members, node.ConfState))
-            && !(_policy.AllowsIdleSnapshot && IsSlack)
-            && !IsDue(applied)
-            && !FreesRoom
-            && !IsRetryDue
-        )
+        if (FindReason(applied) == Reason.None)
         {
             return;
         }
 
         var isLogLong = applied - _latest >= settings.SnapshotEntries || log.BytesOf(id) >= EarlyLogBytesMax || FreesRoom;
         Store(Capture(applied, term, isEarly: !isLogLong || _wanted.Count > 0));
+    }
+
+    private Reason FindReason(LogIndex applied) =>
+        node.NeedsNewerSnapshot ? Reason.NewMember
+        : _wanted.Count > 0 ? Reason.Requested
+        : settings.IsPlaced && !ReferenceEquals(_members, node.ConfState) ? Reason.MembersChanged
+        : _policy.AllowsIdleSnapshot && IsSlack ? Reason.UnusedMemory
+        : IsDue(applied) ? Reason.Size
+        : FreesRoom ? Reason.DiskFull
+        : IsRetryDue ? Reason.Retry
+        : Reason.None;
+
+    private void Move(Stage from, Stage to)
+    {
+        Invariant.Check(_stage == from);
+        _stage = to;
     }
 
     /// <summary>Captures the state for a backup, which must <see cref="Store"/> or <see cref="Discard"/> it.</summary>
@@ -269,7 +325,7 @@ internal sealed class GroupSnapshots(
     /// <summary>Writes a captured state on another thread.</summary>
     public void Store(CapturedState state)
     {
-        Invariant.Check(_isStoring);
+        Move(Stage.Captured, Stage.Writing);
         var keep = _policy.Keep(_stateBytes);
         keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
         var hasBorrowed =
@@ -283,7 +339,7 @@ internal sealed class GroupSnapshots(
             _failedAt = _ticks;
             HasFailed = stored is null;
             var isLatest = _latest == state.Metadata.Index;
-            Release(state, isStored: stored is not null);
+            Release(state, Stage.Writing, isStored: stored is not null);
             if (hasBorrowed)
             {
                 log.ReturnRoom(hasHelped: !HasFailed);
@@ -295,7 +351,8 @@ internal sealed class GroupSnapshots(
             }
             else if (isLatest)
             {
-                // A new member may be waiting for the snapshot, and nothing can be applied until it has arrived.
+                // The next attempt comes after a pause, and not with the next entry. A new member may need this snapshot before the group
+                // can commit another one.
                 _pause = PauseTicks;
                 Answer(null);
             }
@@ -303,11 +360,11 @@ internal sealed class GroupSnapshots(
     }
 
     /// <summary>Drops a captured state that is not to be stored.</summary>
-    public void Discard(CapturedState state) => Release(state, isStored: false);
+    public void Discard(CapturedState state) => Release(state, Stage.Captured, isStored: false);
 
     private CapturedState Capture(LogIndex applied, Term term, bool isEarly)
     {
-        Invariant.Check(!_isStoring);
+        Invariant.Check(_stage == Stage.Idle);
         var members = new ArrayBufferWriter<byte>();
         directory.Save(members);
         var capture = isEarly ? machine.CaptureEarly() : machine.Capture();
@@ -318,18 +375,18 @@ internal sealed class GroupSnapshots(
             OwnBytes = machine.Bytes - machine.SharedBytes,
         };
         _latest = applied;
-        _isStoring = true;
+        Move(Stage.Idle, Stage.Captured);
         _members = node.ConfState;
         return state;
     }
 
-    private void Release(CapturedState state, bool isStored)
+    private void Release(CapturedState state, Stage from, bool isStored)
     {
-        Invariant.Check(_isStoring);
         state.Capture.Dispose();
-        _isStoring = false;
+        Move(from, Stage.Idle);
 
-        // A leader's snapshot may have replaced the state in the meantime.
+        // A snapshot that is not stored no longer counts as the newest, unless a newer one has arrived. Say the state at 50 is captured,
+        // the leader's snapshot at 80 is installed, and then the write of 50 fails. The newest index must stay 80.
         if (!isStored && _latest == state.Metadata.Index)
         {
             _latest = state.Previous;
@@ -339,6 +396,7 @@ internal sealed class GroupSnapshots(
 
     private void Adopt(CapturedState state, Snapshot stored, LogRetention keep)
     {
+        Invariant.Check(stored.Metadata.Index == state.Metadata.Index);
         var needed = NeededNext();
         _policy.StoredStateBytes = state.Bytes;
         _writtenBytes = state.OwnBytes;
@@ -353,7 +411,7 @@ internal sealed class GroupSnapshots(
     /// </summary>
     private void MaybeRenew(LogIndex applied)
     {
-        if (!IsSlack || _isStoring || _isRenewing || _stored is not { } stored || stored.Metadata.Index != applied)
+        if (!IsSlack || IsStoring || _isRenewing || _stored is not { } stored || stored.Metadata.Index != applied)
         {
             return;
         }
@@ -366,7 +424,7 @@ internal sealed class GroupSnapshots(
             return () =>
             {
                 _isRenewing = false;
-                if (_applied != stored.Metadata.Index || _isStoring)
+                if (_applied != stored.Metadata.Index || IsStoring)
                 {
                     // The state has changed in the meantime. There will be another opportunity.
                     return;
@@ -381,7 +439,10 @@ internal sealed class GroupSnapshots(
         });
     }
 
-    /// <summary>The state may have grown since it was measured. Then the log would look too large for it.</summary>
+    /// <summary>
+    /// Whether the policy asks for a snapshot. A yes is confirmed with a fresh measurement, because the log looks too large beside a state
+    /// that has grown since it was measured.
+    /// </summary>
     private bool IsDue(LogIndex applied)
     {
         if (!Holds())
