@@ -77,7 +77,7 @@ internal sealed class NodePrograms : ModuleInstance, IDependents
             await _detached.Value.Supervisor.DisposeAsync().ConfigureAwait(false);
         }
 
-        // Also if no program has run, so that none starts from now on.
+        // The table is closed even if no program has run, so that none can start from now on.
         await Table.DisposeAsync().ConfigureAwait(false);
     }
 

@@ -7,13 +7,21 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>Holds a committed command back while other threads read what it needs, so that the loop continues. Owned by the loop.</summary>
+/// <summary>
+/// Delays a committed command while other threads read the data that it needs from the disk, so that the loop does not block. Owned by the
+/// loop.
+/// </summary>
 internal sealed class ApplyPrefetch(GroupId id, IStateMachine machine, ILogWriter log)
 {
-    /// <summary>After this timeout, commands read for themselves until the fetch has ended, and so report a disk that hangs.</summary>
+    /// <summary>
+    /// The most ticks that a command waits for its prefetch. Then commands read on the loop until the prefetch has ended, which detects a
+    /// disk that hangs.
+    /// </summary>
     public const int TicksMax = 20;
 
-    /// <summary>A replica with more unapplied entries waits on the loop, as backpressure on the appends.</summary>
+    /// <summary>
+    /// A replica that is more entries behind does not prefetch. Its reads then block the loop, which slows down new appends (backpressure).
+    /// </summary>
     private const ulong LagMax = 1024;
 
     private int _fetches;
@@ -47,7 +55,7 @@ internal sealed class ApplyPrefetch(GroupId id, IStateMachine machine, ILogWrite
         {
             for (var i = first; i < reads.Length; i += step)
             {
-                // The command repeats a failed read, and learns why.
+                // A failure is ignored here. The command repeats the read, and handles the error.
                 _ = reads[i].TryFetch();
             }
 

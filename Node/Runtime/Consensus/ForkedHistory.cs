@@ -8,12 +8,19 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Keeps a member apart from a leader whose log lacks entries that the member has committed. The member keeps its data,
-/// serves no client, and does not count for that leader. Both sides say so. Owned by the loop, except for the properties.
+/// Keeps a member apart from a leader whose log lacks entries that the member has committed. The member keeps its data, serves no client,
+/// and does not count for that leader. Both report a health condition. Owned by the loop, except for the properties.
 /// </summary>
+/// <remarks>
+/// Nodes 1 and 2 commit entry 20. Node 2 is started from an older copy of its data folder, and elects node 3, which never had entry 20. If
+/// node 1 followed node 3, the only copy of an acknowledged write would be overwritten.
+/// </remarks>
 internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks links, Func<bool> isConfirmed, ILogger logger)
 {
-    /// <summary>Ticks until a leader is compared again. That may cost a snapshot, so the time doubles.</summary>
+    /// <summary>
+    /// Ticks for which a forked leader is ignored, before its log is compared again. A comparison may cost a snapshot transfer, so the time
+    /// doubles at each failure.
+    /// </summary>
     private const long PauseTicksMin = 200;
 
     /// <summary>Ticks for which a leader remembers that a member refuses it.</summary>
@@ -24,7 +31,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
         + "voters is ready ('ww health'). If this message remains, stop the diverged node, keep its data folder, and start it with --join "
         + "and a new, empty one (docs/operate/backup.md says how to read the old one)";
 
-    // Each member is in them until a tick.
+    // The leaders that this member ignores, and the members that refuse this leader, each with the tick at which that expires.
     private readonly Dictionary<NodeId, long> _avoided = [];
     private readonly Dictionary<NodeId, long> _reported = [];
     private long _ticks;
@@ -61,7 +68,8 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
             return false;
         }
 
-        // A heartbeat commits only entries that this member has compared with the leader's.
+        // The fork is over if a leader's heartbeat commits all that this member had committed. A leader only does so for entries that match
+        // its own.
         if (
             _refusal is not null
             && message.Type == MessageType.MsgHeartbeat
@@ -75,7 +83,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
         return true;
     }
 
-    /// <summary>Called when the log of a leader has proved to be another one.</summary>
+    /// <summary>Starts to ignore a leader whose log contradicts entries that this member has committed.</summary>
     /// <exception cref="WetwareException">This member is the only voter, and would lead again. The node must stop.</exception>
     public void Avoid(NodeId leader)
     {
@@ -143,7 +151,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
     {
         if (message.Type == MessageType.MsgHeartbeat)
         {
-            // It has no term, so no core counts it as an answer.
+            // The answer only reports the fork. It has no term, so the leader does not count it towards its quorum.
             links.Send(
                 group,
                 new Message
@@ -159,7 +167,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
 
     private void Report(NodeId member)
     {
-        // A leader that has committed nothing in its term may be the odd one, and must not accuse the others.
+        // A leader that has committed nothing in its term may itself have the wrong log, so it does not report others as diverged.
         if (!node.ConfState.Contains(member) || !isConfirmed())
         {
             return;

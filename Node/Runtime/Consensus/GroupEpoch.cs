@@ -3,12 +3,12 @@ using Wetware.Core;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// The number of recoveries of a placement group. It is in the upper bits of the group's terms and indexes. So the logs before and after a
-/// recovery cannot be mixed up, and every index after it is later.
+/// The epoch of a placement group counts how often an operator has recovered it. It is stored in the upper bits of the group's terms and
+/// indexes. So the logs before and after a recovery cannot be mixed up, and every index after it is higher.
 /// </summary>
 internal static class GroupEpoch
 {
-    /// <summary>Terms and indexes stay below 2^53, which JSON can carry. A further recovery is refused.</summary>
+    /// <summary>The highest epoch. It keeps terms and indexes below 2^53, which JSON can carry. A further recovery is refused.</summary>
     public const int Max = 255;
 
     private const int Shift = 44;
@@ -20,7 +20,9 @@ internal static class GroupEpoch
     /// <summary>The first term and the first index of an epoch.</summary>
     public static ulong Start(int epoch) => ((ulong)epoch << Shift) + 1;
 
-    /// <summary>Whether a replica must ignore a message. Only an empty one can enter a later epoch.</summary>
+    /// <summary>
+    /// Whether a replica must ignore a message from another epoch. Only a replica with an empty log accepts a later epoch.
+    /// </summary>
     public static bool Separates(Term sent, Term own, LogIndex last) =>
         sent != Term.Zero && (Of(sent) < Of(own) || (last != LogIndex.Zero && Of(sent) != Of(last)));
 }

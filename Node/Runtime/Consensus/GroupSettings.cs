@@ -22,31 +22,35 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
     /// <summary>The size of the log in bytes from which on a snapshot is due, however small the state is.</summary>
     public long LogBytesBeforeSnapshot { get; init; } = Limits.LogBytesBeforeSnapshot;
 
-    /// <summary>What the system's clock showed when the loop's was zero, in Unix milliseconds.</summary>
+    /// <summary>The system time at which the loop's clock was zero, in Unix milliseconds.</summary>
     public ulong TimeAtZero { get; init; }
 
-    /// <summary>Null if the replicated clock itself is the date.</summary>
+    /// <summary>How the group tracks the calendar date; null if the time of its commands serves as the date.</summary>
     public Proposals.DatePolicy? Dates { get; init; }
 
     /// <summary>The election timeout in milliseconds. A read is requested again after the same time.</summary>
     public long ElectionMilliseconds => ReadRetryMilliseconds;
 
-    /// <summary>Learns that a state has become smaller; null if nothing does.</summary>
+    /// <summary>Compacts the managed heap after a state has become smaller; null for no compaction.</summary>
     public Heap? Heap { get; init; }
 
     /// <summary>The rules for replacing members.</summary>
     public MemberPolicy Members { get; init; } = MemberPolicy.Default;
 
-    /// <summary>Whether the placement chooses the members, and not the leader.</summary>
+    /// <summary>Whether this is a placement group, whose members the placement planner chooses. Otherwise, the leader does.</summary>
     public bool IsPlaced { get; init; }
 
     /// <summary>The index up to which this node may have had entries, before the group moved away and the node deleted them.</summary>
     public LogIndex Vacated { get; init; }
 
     /// <summary>
-    /// Whether an empty replica of a placed group must ignore a message. A member that has missed the move may still count on what this
-    /// node has deleted. So the node votes only after it has received a later state.
+    /// Whether an empty replica of a placement group must ignore a message: a request for its vote, or a snapshot from before it deleted
+    /// its data.
     /// </summary>
+    /// <remarks>
+    /// Node 3 acknowledged entry 20, and deleted its replica when the group moved away. Node 2 has missed both, and still counts node 3 as
+    /// a voter. The empty node 3 would vote for node 2, which would then lead without entry 20.
+    /// </remarks>
     public bool MustIgnore(in Message message, LogIndex last) =>
         IsPlaced
         && last == LogIndex.Zero

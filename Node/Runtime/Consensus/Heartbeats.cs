@@ -8,7 +8,10 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>What the hosts of a group tell each other with heartbeats, their answers, and votes. Owned by the loop.</summary>
+/// <summary>
+/// Adds the state of this node to heartbeats, their answers and votes, and reads that of others from them: clocks, disk faults and memory
+/// alarms. Owned by the loop.
+/// </summary>
 internal sealed class Heartbeats(
     RawNode node,
     IStateMachine machine,
@@ -44,7 +47,7 @@ internal sealed class Heartbeats(
         _heard = (now < _heardUntil.Data ? MemoryAlarms.Data : 0) | (now < _heardUntil.Replies ? MemoryAlarms.Replies : 0);
     }
 
-    /// <summary>The time for commands.</summary>
+    /// <summary>Returns the time with which to stamp a command, in Unix milliseconds.</summary>
     public ulong Time(long now, ulong floor = 0)
     {
         if (node.SoftState.Role == Role.Leader)
@@ -78,7 +81,10 @@ internal sealed class Heartbeats(
             _ => FillVote(message),
         };
 
-    /// <summary>Adds the time to a vote. A pre-vote gets it only if it is the time of the group.</summary>
+    /// <summary>
+    /// Adds this member's time to its vote. The answer to a pre-vote gets it only if the member has the time from a leader, not just from
+    /// its system clock.
+    /// </summary>
     public Message FillVote(in Message message) =>
         message.Type == MessageType.MsgVoteResp || (message.Type == MessageType.MsgPreVoteResp && clock.IsKnown)
             ? message with

@@ -3,7 +3,10 @@ using Wetware.Host.Consensus.Transport;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>Where the work of a <see cref="RaftLoop"/> goes. Both report back to the loop, so its owner creates all three together.</summary>
+/// <summary>
+/// The log writer and the message queues of a <see cref="RaftLoop"/>. Both post their results to the loop, so all three are created
+/// together.
+/// </summary>
 internal interface IRaftOutputs
 {
     ILogWriter LogWriter { get; }

@@ -10,11 +10,14 @@ internal static class Limits
     public const int TurnEventsEnough = 128;
 
     /// <summary>
-    /// Batches of resumed waiters on the thread pool from which on a turn waits a moment. Their next proposals then share its sync.
+    /// If at least this many batches of callers wait for the thread pool to resume them, the next turn waits a moment. Their next proposals
+    /// then share its disk sync.
     /// </summary>
     public const int TurnBatchesAwaited = 2;
 
-    /// <summary>How long a turn waits for each such batch in microseconds: about the duration of a batch.</summary>
+    /// <summary>
+    /// Microseconds that a turn waits for each batch of callers that are about to resume: about the time that a batch takes to run.
+    /// </summary>
     public const int TurnGatherMicrosecondsPerBatch = 5;
 
     /// <summary>How long a turn waits at most in microseconds: about the duration of a turn.</summary>
@@ -28,12 +31,14 @@ internal static class Limits
     /// </summary>
     public const int TransferTicks = 100;
 
-    /// <summary>The same for a leader that stops, which must retry within the timeout of its stop.</summary>
+    /// <summary>
+    /// Ticks before a stopping leader retries a failed transfer of its leadership. It must retry within the timeout of its stop.
+    /// </summary>
     public const int StopTransferTicks = 30;
 
     /// <summary>
-    /// How long a leader's thread pool must have run no work before the leader hands over, if the election timeout is shorter. After half
-    /// of it, a follower says that it should not lead.
+    /// A leader transfers its leadership when its thread pool has run no work for this long, or for an election timeout if that is longer.
+    /// After half of this time, a follower reports that it should not lead.
     /// </summary>
     public static readonly TimeSpan StarvationMin = TimeSpan.FromMilliseconds(500);
 
@@ -52,20 +57,26 @@ internal static class Limits
     /// <summary>The cost of applying an entry besides its payload, in bytes of payload.</summary>
     public const int EntryEffortBytes = 1 << 10;
 
-    /// <summary>The same for an item of <see cref="StateMachines.IStateMachine.Work"/>.</summary>
+    /// <summary>
+    /// The cost of one item of <see cref="StateMachines.IStateMachine.Work"/>, such as a purged message, in bytes of payload.
+    /// </summary>
     public const int ItemEffortBytes = 256;
 
     /// <summary>
-    /// Bytes of old entries that the loop copies with a small batch, to free a segment. Small entries can have a sector each, so this can
-    /// read a megabyte from the disk.
+    /// Bytes of old entries that the loop copies to the end of the log along with a small batch, to free their segment. Small entries can
+    /// have a sector each, so this can read a megabyte from the disk.
     /// </summary>
     public const long LogMoveBytesMin = 32L << 10;
 
-    /// <summary>The most bytes that it copies with a larger batch, to keep up with writers; and the step if the disk is short.</summary>
+    /// <summary>
+    /// The most bytes of old entries that the loop copies along with a large batch, to keep up with writers. Also the step when the disk is
+    /// nearly full.
+    /// </summary>
     public const long LogMoveBytesMax = 1L << 20;
 
     /// <summary>
-    /// While this many bytes arrive in 20 ticks, only an oversized log copies old entries. A snapshot soon frees them without a copy.
+    /// While at least this many bytes are appended in 20 ticks, old entries are copied only if the log is oversized. At that rate, a
+    /// snapshot soon frees them without a copy.
     /// </summary>
     public const long LogBulkBytes = 128L << 10;
 
@@ -75,12 +86,14 @@ internal static class Limits
     public const long LogBytesBeforeSnapshot = 64L << 20;
 
     /// <summary>
-    /// Bytes of log that the payloads in shared files can justify. A snapshot does not write them again, and a start replays this much in
-    /// a second or two.
+    /// Payloads that a snapshot only refers to count for at most this many bytes when the log is compared with the state. So the log stays
+    /// short enough to be replayed in a second or two.
     /// </summary>
     public const long LogBytesForSharedMax = 128L << 20;
 
-    /// <summary>Steps in which an idle machine frees memory and disk at each tick: together, a part of a tick's time.</summary>
+    /// <summary>
+    /// The most steps of compaction that an idle state machine takes in one tick. Together, they take only a part of the tick.
+    /// </summary>
     public const int CompactionsPerTick = 8;
 
     /// <summary>Bytes of memory that a state can use besides four times its size. Beyond it, an idle group reloads the state.</summary>
@@ -103,7 +116,9 @@ internal static class Limits
     /// </summary>
     public static readonly TimeSpan SnapshotRetryFirst = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long a leader waits at most, so that a member that has recovered does not wait longer.</summary>
+    /// <summary>
+    /// The longest pause before a leader repeats a failed snapshot transfer. A member that has recovered waits no longer than this.
+    /// </summary>
     public static readonly TimeSpan SnapshotRetryMost = TimeSpan.FromSeconds(15);
 
     /// <summary>How long a backup waits for a copy of the state: as long as writing the largest one takes on a slow disk.</summary>
@@ -112,7 +127,7 @@ internal static class Limits
     /// <summary>The longest pause of writes for a backup: well below the time that a command may take.</summary>
     public const uint BackupPauseMillisecondsMax = 2_400;
 
-    /// <summary>How long a node keeps the copy after the last read, so that an interrupted backup can continue.</summary>
+    /// <summary>How long a node keeps the snapshot of a backup after the last read, so that an interrupted backup can continue.</summary>
     public static readonly TimeSpan BackupKept = TimeSpan.FromMinutes(10);
 
     /// <summary>Copies of the state that clients read at the same time. Each takes a file descriptor. One more is refused.</summary>
@@ -152,7 +167,8 @@ internal static class Limits
     public const int ForwardedCommandsMax = 48;
 
     /// <summary>
-    /// Such requests in progress. While there are fewer, a command is sent at once. Otherwise, it shares the next request.
+    /// The most requests with forwarded commands that a follower has in flight. Below it, a command is sent at once. Otherwise, it shares
+    /// the next request.
     /// </summary>
     public const int ForwardsMax = 4;
 
@@ -165,7 +181,9 @@ internal static class Limits
     /// <summary>Nodes that wait at the same time to be admitted. Further ones ask again later.</summary>
     public const int JoinersMax = 28;
 
-    /// <summary>Removed members that are remembered, so that they are not admitted automatically. Beyond it, the oldest can be.</summary>
+    /// <summary>
+    /// The most removed members that are remembered, so that they are not admitted again automatically. Beyond it, the oldest is forgotten.
+    /// </summary>
     public const int RetiredMax = 64;
 
     /// <summary>

@@ -20,7 +20,7 @@ internal readonly record struct RaftEvent(RaftEventKind Kind, GroupId Group)
     /// </summary>
     public bool HasFailed { get; init; }
 
-    /// <summary>The envelope, the proposal, the read, the change or the action.</summary>
+    /// <summary>The object that the event carries. <see cref="RaftEventKind"/> gives its type for each kind.</summary>
     public object? Subject { get; init; }
 
     /// <summary>Creates an event with a copy of a message from another member.</summary>

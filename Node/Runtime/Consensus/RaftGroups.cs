@@ -18,13 +18,15 @@ namespace Wetware.Host.Consensus;
 /// </summary>
 internal sealed class RaftGroups
 {
-    /// <summary>Ticks that a sleeping group still gets, so that it frees its log and memory. Then it costs no time at all.</summary>
+    /// <summary>
+    /// Ticks that a sleeping group still gets, in which it frees its log and memory. Afterwards, the loop skips it until it wakes.
+    /// </summary>
     private const int SleepTicksMax = 450;
 
     private readonly ConcurrentDictionary<GroupId, Slot> _groups = new();
     private readonly ChangeSignal _changed = new();
 
-    // Invariant: each contains exactly the slots with its flag.
+    // The groups that get ticks, and those that may have work. Invariant: a slot is in a list exactly if its IsTicked or IsPumped is set.
     private readonly List<Slot> _ticked = [];
     private readonly List<Slot> _pumped = [];
     private bool _isStarved;
@@ -56,7 +58,7 @@ internal sealed class RaftGroups
         _changed.Raise();
     }
 
-    /// <summary>Safe for concurrent use.</summary>
+    /// <summary>Returns a group; null if this node has no replica of it. Safe for concurrent use.</summary>
     public RaftGroup? Find(GroupId group) => _groups.TryGetValue(group, out var slot) ? slot.Group : null;
 
     /// <summary>Handles the events, ticks if necessary, and does the work that the cores ask for.</summary>
@@ -104,7 +106,7 @@ internal sealed class RaftGroups
         var counts = starved >= Limits.StarvationMin / 2;
         for (var i = 0; (counts || _isStarved) && i < All.Length; i++)
         {
-            // Sleeping leaders must give up their groups too.
+            // Sleeping groups are touched too, because their leadership must also move away from a starved node.
             All[i].Starvation = counts ? starved : TimeSpan.Zero;
             Touch(_groups[All[i].Id]);
         }

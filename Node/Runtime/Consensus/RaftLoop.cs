@@ -164,7 +164,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     )
     {
         ValueTask<Outcome> outcome;
-        // The loop itself may be waiting for a disk that hangs.
+        // The command is refused here and not on the loop, which may itself be blocked by the disk that hangs.
         if (_outputs.LogWriter.Trouble == DiskFault.Stalled)
         {
             var trouble = DiskMonitor.Describe(DiskFault.Stalled);
@@ -187,7 +187,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         return ProposalTelemetry.IsWanted ? WatchAsync(group, command.Length, outcome) : outcome;
     }
 
-    /// <summary>Why a command cannot be proposed now; null if it can. Then it counts, and has a number.</summary>
+    /// <summary>
+    /// Returns why a command cannot be proposed now. Otherwise, returns null, counts the command as pending, and gives it a number.
+    /// </summary>
     private string? WhyDropped(int bytes, out ulong number)
     {
         number = 0;
@@ -240,7 +242,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         );
         if (isTaken)
         {
-            // The loop has ended without running the function, and never will.
+            // The loop may end without running the function, so its end is awaited too.
             await Task.WhenAny(done.Task, Ended).ConfigureAwait(false);
         }
 
@@ -303,7 +305,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         _pace.Hear(arrived, Now);
         if (isTick)
         {
-            // The failed thread may be that of the log. Without this, whatever waits for a sync would wait for ever, also during a start.
+            // A failed background thread ends the loop. It may be the thread of the log, and then whatever waits for a sync would wait for
+            // ever, also during a start.
             if (Jobs.Faulted.Exception?.InnerException is { } fault)
             {
                 throw fault;
@@ -333,7 +336,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     void ILoopBody<RaftEvent>.End(List<RaftEvent> rest, Exception? failure)
     {
-        // The node logs more about a failed disk, and about its restart.
+        // These failures are not logged here, because the node logs them with more detail: a failed disk, an unsupported level, or a
+        // restart.
         if (
             failure is not (null or LogFailedException or DiskFullException or IOException or UnsupportedLevelException or RestartException)
         )

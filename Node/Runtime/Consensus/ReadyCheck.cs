@@ -4,7 +4,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>Notices a core that has work but returns nothing. It has committed entries that it cannot read from the log.</summary>
+/// <summary>
+/// Detects a Raft core that claims to have work but returns none. That happens when it cannot read committed entries from the log.
+/// </summary>
 internal static class ReadyCheck
 {
     /// <exception cref="LogDamagedException">The core makes no progress.</exception>

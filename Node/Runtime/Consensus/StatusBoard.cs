@@ -21,17 +21,17 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     private readonly ChangeSignal _membersChanged = new();
     private bool _hasToldOfRepair;
 
-    // What the leader had applied at its first heartbeat; null before that.
+    // The leader's applied index at its first heartbeat in a term; null before that. A follower is ready once it has applied that index.
     private (Term Term, LogIndex Applied)? _goal;
 
-    // Every command changes these, so a status with them is made only when it is asked for. Guarded by the lock.
+    // Every command changes the progress, so a status object with it is created only on request. Guarded by the lock.
     private readonly Lock _gate = new();
     private (LogIndex Commit, LogIndex Applied, ulong Digest) _progress = (node.HardState.Commit, LogIndex.Zero, machine.Digest);
     private GroupStatus? _status;
 
     /// <summary>
-    /// The status at the last change of anything but its indexes and its digest, which can be old. It allocates nothing. Safe for
-    /// concurrent use.
+    /// The status as of its last change in leader, term, members or readiness. Its indexes and digest can be old, but reading it allocates
+    /// nothing. Safe for concurrent use.
     /// </summary>
     public GroupStatus Topology { get; private set; } = Make(id, node, machine, LogIndex.Zero, isReady: false, DigestState.Agreed);
 
@@ -64,13 +64,14 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
     /// <summary>Called with the applied index in a heartbeat of the leader.</summary>
     public void Hear(LogIndex applied) => _goal = _goal?.Term == node.HardState.Term ? _goal : (node.HardState.Term, applied);
 
-    /// <summary>Publishes whatever is different.</summary>
+    /// <summary>Updates the status from the core and the state machine, and signals the waiters if it has changed.</summary>
     public void Publish(LogIndex applied, Term appliedTerm, bool serves, DigestState digests)
     {
         var before = Topology;
         var soft = node.SoftState;
         _goal = soft.Leader == NodeId.None ? null : _goal;
-        // Only an entry of the leader's own term proves that all earlier ones are known.
+        // The state is current only once an entry of the current term is applied. Until then, a new leader may not know which earlier
+        // entries are committed.
         var isCurrent = applied >= _start && appliedTerm == node.HardState.Term && !node.IsRepairing;
         var isReady = serves && isCurrent && (soft.Role == Role.Leader || applied >= _goal?.Applied);
         var awaitsVote = IsVotePlanned && !node.ConfState.Voters.Contains(node.Id);
@@ -98,7 +99,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
 
         if (before.Leader != soft.Leader || before.Term != now.Term)
         {
-            // Its callbacks run on the thread pool, not on the loop.
+            // CancelAsync runs the callbacks of the token on the thread pool, not on the loop.
             var over = _leadership;
             _leadership = new CancellationTokenSource();
             _ = over.CancelAsync();

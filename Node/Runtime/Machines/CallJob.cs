@@ -18,7 +18,7 @@ internal sealed class CallJob<T>(Func<MachineCore, T> call)
 
     public void Fail(string reason)
     {
-        // Its caller may have given up.
+        // The exception is marked as observed, because the caller may have stopped waiting.
         TrySetException(new WetwareException(FailureReason.Unavailable, reason));
         _ = Task.Exception;
     }

@@ -4,7 +4,9 @@ using Wetware.Core.Files;
 
 namespace Wetware.Host.Machines;
 
-/// <summary>Writes a section of unknown length: chunks that follow their lengths, and then a length of zero.</summary>
+/// <summary>
+/// Writes a section of a snapshot whose length is not known in advance: chunks, each preceded by its length, and then a length of zero.
+/// </summary>
 /// <param name="output">Receives the section; null to discard it.</param>
 /// <param name="written">Sees the content of each chunk.</param>
 internal sealed class ChunkWriter(IBufferWriter<byte>? output, Action<ReadOnlySpan<byte>>? written = null)
@@ -44,7 +46,7 @@ internal sealed class ChunkWriter(IBufferWriter<byte>? output, Action<ReadOnlySp
 
     public override void WriteByte(byte value) => Write([value]);
 
-    /// <summary>Ends the section. Disposing does not, because the application may do that.</summary>
+    /// <summary>Ends the section. Dispose does not end it, because the application's code may dispose of the stream.</summary>
     public void End()
     {
         if (_filled > 0)

@@ -36,7 +36,9 @@ internal sealed class DormantMachine(string name, StoredMachine? stored, long by
     public IStateCapture Capture() =>
         new Copy(_stored is null ? null : _stored with { Bytes = _stored.Bytes.Share() }, _entries?.ToArray(), Fault.Message);
 
-    /// <summary>Passes its snapshot and its entries to a new runner. It must be able to capture.</summary>
+    /// <summary>
+    /// Passes the snapshot and the entries to a new runner. <see cref="CanCapture"/> must be true, so that no entry is missing.
+    /// </summary>
     public MachineRunner HandOver(Func<StoredMachine?, MachineRunner> create)
     {
         var runner = create(_stored);

@@ -5,7 +5,7 @@ namespace Wetware.Host.Machines;
 /// <summary>Work for the thread of a machine, between two of its entries.</summary>
 internal interface IMachineJob
 {
-    /// <summary>The liveness at which it stops waiting for its turn.</summary>
+    /// <summary>The job fails instead of waiting for its turn once the machine's liveness is this bad.</summary>
     MachineLiveness FailsAt => MachineLiveness.Hung;
 
     void Run(MachineCore core);

@@ -16,10 +16,10 @@ namespace Wetware.Host.Machines;
 /// </remarks>
 internal sealed class JsonCensus
 {
-    /// <summary>Hashes that share a bucket can hide a loss, but never feign one.</summary>
+    /// <summary>The number of hash buckets. A collision can hide a loss, but never report a false one.</summary>
     private const int Buckets = 1 << 15;
 
-    /// <summary>The names that are kept for the report, and their length.</summary>
+    /// <summary>The most property names that are kept for the report, and the most bytes of each.</summary>
     private const int NamesMax = 1_024;
     private const int NameBytesMax = 64;
 
@@ -107,7 +107,10 @@ internal sealed class JsonCensus
             : $"the property or key '{string.Concat(name.Select(static one => char.IsControl(one) ? ' ' : one))}'";
     }
 
-    /// <summary>A length can look like a bracket, so an object with a property is preferred.</summary>
+    /// <summary>
+    /// Finds where the JSON begins. A byte of a length prefix can look like a bracket, so the start of an object with a property is
+    /// preferred.
+    /// </summary>
     private static int FindStart(ReadOnlySpan<byte> head) =>
         head is [not (byte)'[', ..] && head.IndexOf("{\""u8) is >= 0 and var at && !head[..at].Contains((byte)'[')
             ? at
@@ -146,7 +149,7 @@ internal sealed class JsonCensus
                 break;
         }
 
-        // An empty string, an empty Guid, no duration, and the first date.
+        // Whether a string is a default value: empty, an empty Guid, a zero duration, or the first date.
         static bool IsDefault(ReadOnlySpan<byte> text) => !text.ContainsAnyExcept("0-:"u8) || text.StartsWith("0001-01-01"u8);
     }
 }

@@ -15,7 +15,10 @@ internal static class Limits
     /// <summary>Bytes of a chunk of a machine's snapshot.</summary>
     public const int ChunkBytes = 256 << 10;
 
-    /// <summary>Bytes of entries that an early snapshot carries over from the last one, for replays. Beyond it, it saves the state instead.</summary>
+    /// <summary>
+    /// An early snapshot, such as a backup, carries the entries since the last saved state, so that a new build can replay them. Once it
+    /// carries more bytes than this, the next one saves the state instead.
+    /// </summary>
     public const long CarriedBytesMax = 4 << 20;
 
     /// <summary>Bytes by which the verification of a snapshot can be behind its writer. Beyond it, the writer waits.</summary>

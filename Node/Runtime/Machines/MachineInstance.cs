@@ -5,7 +5,7 @@ using Wetware.Queue;
 
 namespace Wetware.Host.Machines;
 
-/// <summary>The identity and the end of an instance of the application's class.</summary>
+/// <summary>Identifies the build of an application's state machine, and disposes of its instances.</summary>
 internal static class MachineInstance
 {
     /// <summary>A hash that changes with the code of the machine's class and of its command types.</summary>
@@ -14,7 +14,7 @@ internal static class MachineInstance
         var text = new StringBuilder();
         for (var type = machine.GetType(); type is not null; type = type.BaseType)
         {
-            // A patch of the runtime makes no other build.
+            // Types of the .NET runtime are left out, so that a patch of the runtime does not count as a new build.
             foreach (var part in type.GenericTypeArguments.Append(type).Where(static one => one.Assembly != typeof(object).Assembly))
             {
                 text.Append(part.Name).Append(RuntimeFeature.IsDynamicCodeSupported ? part.Module.ModuleVersionId : Guid.Empty);

@@ -11,6 +11,6 @@ internal enum MachineLiveness
     /// <summary>One call of the application's code takes long. The calls that wait behind it go to other replicas too.</summary>
     Stalled,
 
-    /// <summary>That call neither returns, nor writes a snapshot.</summary>
+    /// <summary>A call of the application's code has neither returned nor written snapshot data for a long time.</summary>
     Hung,
 }

@@ -152,7 +152,7 @@ internal sealed class MachineMailbox : IDisposable
         MachineLiveness now;
         lock (_gate)
         {
-            // An idle machine has no timer.
+            // The timer runs only while there is work, so that an idle machine causes no wake-ups.
             _isWatched = _fault is null && _running.Items.Count + _arriving.Items.Count > 0;
             _timer.Change(_isWatched ? MachineWatchdog.Interval : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             if (!_isWatched || _counters() is not var (commands, savedBytes))

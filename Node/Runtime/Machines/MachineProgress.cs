@@ -3,7 +3,7 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Machines;
 
-/// <summary>What other threads know of a machine. See <see cref="MachineCore"/> and <see cref="ReplicaComparison"/>.</summary>
+/// <summary>A copy of the counters of a machine after its last batch of work, which other threads can read.</summary>
 internal readonly record struct MachineProgress
 {
     public MachineProgress(MachineCore core)
@@ -45,14 +45,18 @@ internal readonly record struct MachineProgress
 
     public ulong Checksum { get; }
 
-    /// <summary>Whether it has applied an entry of cluster level 4.</summary>
+    /// <summary>
+    /// Whether the machine has applied an entry of cluster level 4, from which on replicas compare checksums of their results.
+    /// </summary>
     public bool HasChecksums { get; }
 
     public LogIndex Checkpoint { get; }
 
     public LogIndex Decided { get; }
 
-    /// <summary>Whether it has results that no checkpoint covers.</summary>
+    /// <summary>
+    /// Whether the machine has produced results since the last checkpoint, at which the replicas compare their checksums.
+    /// </summary>
     public bool HasChanged { get; }
 
     public bool MayReport { get; }

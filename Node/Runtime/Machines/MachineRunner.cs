@@ -65,7 +65,7 @@ internal sealed class MachineRunner : IMachineState
         var guard = new Guard(Fail);
         _mailbox = new(() => _watched is { } core ? (core.Commands + core.Applied.Value, Saver.Written) : null, Worsened, clock, guard);
         _thread = guard.CreateThread("wetware-machine", () => Run(stored));
-        // A counter that appears with the value 1 shows no increase.
+        // The counter is published with 0. If its first value were 1, monitoring would see no increase at the first stop.
         Metrics.Stops.Add(0, _tag);
     }
 

@@ -8,7 +8,7 @@ internal sealed class MachineWatchdog
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Ticks after which calls are better off at another replica.</summary>
+    /// <summary>Ticks after which the machine counts as lagging or stalled, so that calls go to another replica.</summary>
     private const int LateTicks = 4;
 
     /// <summary>Ticks after which a call counts as hung.</summary>

@@ -31,7 +31,7 @@ internal sealed class ReplyWaiter : Completion<Outcome>
         return waiter;
     }
 
-    /// <summary>Called once.</summary>
+    /// <summary>Records the outcome of the proposal. Must be called exactly once.</summary>
     public void EndProposal(in Outcome outcome)
     {
         SetResult(outcome);
@@ -41,7 +41,9 @@ internal sealed class ReplyWaiter : Completion<Outcome>
     /// <summary>Ends the wait for the reply, unless it has ended.</summary>
     public void Abandon() => _table!.Abandon(this);
 
-    /// <summary>Called once, by whoever has removed it from <see cref="ReplyWaiters"/>.</summary>
+    /// <summary>
+    /// Records the machine's reply. Called exactly once, by whoever has removed this waiter from <see cref="ReplyWaiters"/>.
+    /// </summary>
     public void EndWait(ReadOnlySpan<byte> reply)
     {
         Reply = _recipient.Keep(reply);

@@ -45,7 +45,7 @@ internal static class RoundTripCheck
         }
         catch (Exception)
         {
-            // It needs a state first.
+            // The machine has a digest, but cannot compute it before it has loaded a state.
             return true;
         }
     }
@@ -62,7 +62,7 @@ internal static class RoundTripCheck
         }
         catch (Exception)
         {
-            // The next snapshot reports it.
+            // A Save that throws is reported by the next real snapshot.
             return null;
         }
     }

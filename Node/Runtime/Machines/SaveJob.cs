@@ -5,8 +5,8 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Machines;
 
 /// <summary>
-/// A snapshot of a running machine. Its writer waits until the machine's thread has applied the entries before it. That thread then waits
-/// for the writer, unless the machine has captured a copy.
+/// A snapshot of a running machine, for which two threads meet. The thread that writes the snapshot waits until the machine's thread has
+/// applied all earlier entries. The machine's thread then waits until the state is written, unless the machine has captured a copy.
 /// </summary>
 /// <param name="saver">Writes and verifies it.</param>
 /// <param name="saved">Learns the size of the snapshot.</param>

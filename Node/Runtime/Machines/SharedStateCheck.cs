@@ -20,19 +20,21 @@ internal sealed class SharedStateCheck
     /// <summary>The largest initial snapshot that is compared.</summary>
     private const int InitialBytesMax = 16 << 20;
 
-    /// <summary>A later snapshot that has doubled, and has grown by this much more, differs without a comparison.</summary>
+    /// <summary>
+    /// A later snapshot that exceeds twice the initial size by this many bytes counts as different, and is not read to its end.
+    /// </summary>
     private const int GrownBytesMin = 16 << 10;
 
     /// <summary>Bytes of snapshots after which the probe and the observation each end, so that they delay a large state little.</summary>
     private const int ComparedBytesMax = 256 << 20;
 
-    /// <summary>The changes that are tried at the start.</summary>
+    /// <summary>The most variants of the state that <see cref="Probe"/> tries.</summary>
     private const int VariantsMax = 256;
 
     private readonly MachineRegistration _registration;
     private readonly IReplicatedMachine _running;
 
-    // Null if nothing can be checked.
+    // The state of a new instance; null if sharing cannot be checked.
     private State? _initial;
     private readonly int _savedBytesMax = InitialBytesMax;
     private readonly int _comparisonsMax;
@@ -59,13 +61,15 @@ internal sealed class SharedStateCheck
     public bool IsTooLarge { get; }
 
     /// <summary>
-    /// Called first. It finds state in static fields and in the objects that all instances are given, before a command changes it.
+    /// Looks for state in static fields and in objects that all instances are given. Must be called first, before a command changes that
+    /// state.
     /// </summary>
     /// <exception cref="MachineStoppedException">The instances share state.</exception>
     public void Probe() => Check(FindsOutsideState);
 
     /// <summary>
-    /// Called after each load and entry, before a caller learns of it. The first change finds the sharing that the probe cannot see.
+    /// Called after each load and entry, before any caller sees the result. At the first change of the state, it checks that a new instance
+    /// has not changed too. That finds sharing which <see cref="Probe"/> cannot see.
     /// </summary>
     /// <inheritdoc cref="Probe" path="/exception"/>
     public void Observe()
@@ -103,14 +107,15 @@ internal sealed class SharedStateCheck
     {
         if (_initial!.Digest is not null && TryRead(second)?.Digest != _initial.Digest)
         {
-            // Such a digest says nothing about sharing. The verification of snapshots reports it.
+            // Two new instances have different digests, so digests cannot show sharing. The verification of snapshots reports that fault.
             _initial = null;
             return false;
         }
 
         foreach (var changed in StateVariants.Read(second, _running, TrySave).Take(Math.Min(VariantsMax, _comparisonsMax)))
         {
-            // A timestamp in the snapshot cannot feign this: the one before the load is not older than the changed one.
+            // State is shared if loading the variant into a third instance changes the running one to match. A timestamp in the snapshot
+            // cannot cause a false match, because the running instance is saved after the variant was, and differs before the load.
             if (
                 changed is { IsLarge: false }
                 && TrySave(_running) is { IsLarge: false } before
@@ -118,7 +123,7 @@ internal sealed class SharedStateCheck
                 && WithNew(third => Load(third, changed) && changed.Matches(TrySave(_running)))
             )
             {
-                // The application may still read that object.
+                // The shared object gets its former state back, because the application may still read it.
                 _ = WithNew(fourth => Load(fourth, before));
                 return true;
             }
@@ -139,7 +144,8 @@ internal sealed class SharedStateCheck
             return fresh.Digest is not null;
         }
 
-        // A timestamp changes a snapshot too. But it only gains or loses digits, and no load turns it back.
+        // The snapshots may differ only by a timestamp. So sharing needs more evidence: a change of length that is not just digits, or a
+        // load that turns another new instance back to the initial state.
         var hasGrown =
             fresh.IsLarge
             || (
@@ -150,13 +156,15 @@ internal sealed class SharedStateCheck
         return hasGrown || (Load(second, _initial) && WithNew(third => _initial.Matches(TryRead(third))));
     }
 
-    /// <summary>Asks a question of a new instance. False if there is none, or the machine throws.</summary>
+    /// <summary>
+    /// Evaluates a predicate on a new instance, and disposes of that. Returns false if none can be created, or the machine throws.
+    /// </summary>
     private bool WithNew(Func<IReplicatedMachine, bool> holds)
     {
         IReplicatedMachine? other = null;
         try
         {
-            // The verification of snapshots makes the same exception for an application that hands out one instance.
+            // An application whose factory always returns the same instance is not checked, as in the verification of snapshots.
             other = _registration.Create() is var made && !ReferenceEquals(made, _running) ? made : null;
             return other is not null && holds(other);
         }

@@ -8,8 +8,8 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Machines;
 
 /// <summary>
-/// Gives a new machine another state without a command: a higher number, or one item in a collection. It tries each place outside the
-/// instance that could hold its state, one at a time.
+/// Produces variants of a new machine's state without a command, by raising a number or adding an item to a collection. It changes one
+/// place at a time, and only places outside the instance: static fields and objects that instances have in common.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Trimmed)]
@@ -24,7 +24,9 @@ internal static class StateVariants
     /// <summary>How many references are followed from the machine.</summary>
     private const int DepthMax = 3;
 
-    /// <summary>What a number is raised by. With 1, a counter of saves would reach the variant by itself, as if a load had set it.</summary>
+    /// <summary>
+    /// The amount by which a number is raised. With 1, a counter of saves would reach that value by itself, and look like shared state.
+    /// </summary>
     private const int Step = 100;
 
     /// <summary>Reads a spare instance with each variant. Between two reads, everything is as it was.</summary>
@@ -39,11 +41,16 @@ internal static class StateVariants
         }
     }
 
-    /// <summary>Loggers, clocks, clients and contracts have no state of the machine.</summary>
+    /// <summary>
+    /// Whether a type belongs to .NET or to Wetware's client, such as a logger or a clock. Its fields are not searched for the machine's
+    /// state.
+    /// </summary>
     public static bool IsOfLibrary(Type type) =>
         type.Assembly == typeof(Client.WetwareSession).Assembly || type.Namespace?.Split('.')[0] is "System" or "Microsoft";
 
-    /// <summary>An object that two instances have in common is only read. The spare instance gets a changed copy of it.</summary>
+    /// <summary>
+    /// The variants of objects that two instances have in common. Such an object is never modified: the spare instance gets a changed copy.
+    /// </summary>
     private static IEnumerable<(Action Change, Action Undo)> OfCommonObjects(object own, object other, int depth)
     {
         foreach (var field in depth > 0 && own.GetType() == other.GetType() ? FieldsOf(own.GetType()) : [])
@@ -62,8 +69,9 @@ internal static class StateVariants
     }
 
     /// <summary>
-    /// A static field has no copy, so it is changed itself for a moment. That is done only if Save reads it, and Load alone writes it:
-    /// then any load changes it under its readers anyway. A constant, a cache or a counter of calls is never touched.
+    /// The variants of static fields. These cannot be copied, so the field itself is changed for a moment. That is done only if Save reads
+    /// it and Load writes it, because then any load changes it for its readers anyway. A constant, a cache or a counter of calls is never
+    /// touched.
     /// </summary>
     private static IEnumerable<(Action Change, Action Undo)> OfStaticFields(Type machine)
     {
@@ -110,7 +118,7 @@ internal static class StateVariants
         {
             int or long or uint or ulong or short or ushort or byte or double or float or decimal => Try(() => Raise(value)),
             IEnumerable when IsOfLibrary(value.GetType()) => Try(() => AddOneItem(Activator.CreateInstance(value.GetType())!)),
-            // A copy of an object that owns a resource would use that too.
+            // A disposable object is not copied, because the copy would use the same resource.
             null or IDisposable or IAsyncDisposable => [],
             _ when depth == 0 => [],
             Delegate closure => VariantsOf(closure.Target, depth)

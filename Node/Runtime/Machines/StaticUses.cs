@@ -13,7 +13,7 @@ namespace Wetware.Host.Machines;
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = StateVariants.Trimmed)]
 internal sealed class StaticUses
 {
-    /// <summary>The methods that are read. Calls into a large package end there.</summary>
+    /// <summary>The most methods whose IL is read. It ends the search when a machine calls into a large package.</summary>
     private const int MethodsMax = 256;
 
     private readonly List<MethodBase> _methods = [];

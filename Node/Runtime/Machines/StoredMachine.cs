@@ -24,7 +24,9 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
     private const int HeadBytes = 13;
     private const int EntryHeadBytes = 20;
 
-    /// <summary>The size of the first section without its end; 0 if the machine has not saved its state yet.</summary>
+    /// <summary>
+    /// The size of the section with the machine's saved state, without its end marker; 0 if the machine has not saved its state yet.
+    /// </summary>
     public long SavedBytes => EntriesAt - SavedAt - sizeof(int);
 
     private static ReadOnlySpan<byte> Magic => "WWM1"u8;
@@ -93,7 +95,7 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
         return section.Length + WriteEntries(output, (stored?.ReadEntries() ?? []).Concat(later));
     }
 
-    /// <summary>Writes the second section, and returns its size.</summary>
+    /// <summary>Writes the section with the entries that follow the saved state, and returns its size.</summary>
     public static long WriteEntries(IBufferWriter<byte> output, IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> entries)
     {
         using var section = new ChunkWriter(output);

@@ -7,7 +7,7 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Placement;
 
-/// <summary>The plan for the groups, beside what the members have just said about their replicas.</summary>
+/// <summary>The planned members of each group, together with what the members have just reported about their replicas.</summary>
 internal sealed class ClusterSurvey
 {
     private readonly Dictionary<NodeId, GroupStatus> _nodes = [];
@@ -72,7 +72,7 @@ internal sealed class ClusterSurvey
     public IEnumerable<GroupStatus> CurrentReplicas(GroupPlace place) =>
         Replicas[place.Id].Where(one => GroupEpoch.Of(one.Applied) == place.Epoch);
 
-    /// <summary>Says that a group has lost its majority; null if it has not.</summary>
+    /// <summary>Returns a health condition if a group has lost its majority; null if it has not.</summary>
     public HealthCondition? FindLost(GroupPlace place)
     {
         var replicas = CurrentReplicas(place).ToList();
@@ -126,7 +126,7 @@ internal sealed class ClusterSurvey
     public IEnumerable<NodeId> FindMissing() =>
         Places.Where(place => FindLost(place) is not null).SelectMany(static place => place.Holders).Distinct().Where(node => !IsUp(node));
 
-    /// <summary>Whether the leader of a group has a step to take towards its place.</summary>
+    /// <summary>Whether a group differs from its plan in its voters, spares or leader, or has no leader.</summary>
     public bool IsAstray(GroupPlace place)
     {
         var replicas = Replicas[place.Id];

@@ -5,7 +5,9 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Placement;
 
-/// <summary>Where a placement group is to be: an entry of the directory in the first group.</summary>
+/// <summary>
+/// The planned members of a placement group. The first group stores one such entry for each placement group, in the placement directory.
+/// </summary>
 /// <param name="Id">The group.</param>
 /// <param name="Replicas">The number of voters that it gets if there are enough nodes.</param>
 /// <param name="Wanted">Its voters, the preferred leader first. Invariant: they do not change until it is founded.</param>
@@ -20,7 +22,10 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     private const int SparesShift = 16;
     private const int EpochShift = 24;
 
-    /// <summary>The members that were wanted or spares at some time since the last move ended, and are not any more.</summary>
+    /// <summary>
+    /// The members that must give up their replicas in the current move: they were voters or spares in the plan since the last move ended,
+    /// and no longer are.
+    /// </summary>
     public ImmutableArray<NodeId> Leaving { get; init; } = [];
 
     /// <summary>The wanted members that were not voters when the last move ended.</summary>
@@ -32,19 +37,26 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// <summary>The spares that have caught up, and whose machine runs. Not stored.</summary>
     public IReadOnlySet<NodeId> ReadySpares { get; init; } = ImmutableHashSet<NodeId>.Empty;
 
-    /// <summary>Whether each of its hosts without a vote is to be a spare. Not stored.</summary>
+    /// <summary>
+    /// Whether every member that has the group's state machine, and no vote, should keep a replica as a spare. Not stored.
+    /// </summary>
     public bool KeepsSpares { get; init; }
 
     /// <summary>An index of the group's log at which the last move had ended; zero until the group has had a leader.</summary>
     public LogIndex Settled { get; init; }
 
-    /// <summary>See <see cref="Consensus.GroupEpoch"/>. Zero below cluster level 5.</summary>
+    /// <summary>
+    /// How often an operator has recovered the group; see <see cref="Consensus.GroupEpoch"/>. Zero below cluster level 5.
+    /// </summary>
     public int Epoch { get; init; }
 
     /// <summary>Whether its epoch begins with an empty state, and not with the replica of its founder.</summary>
     public bool IsEmptied { get; init; }
 
-    /// <summary>Whether its epoch has begun in the pause of a split, whose queues need their numbers here.</summary>
+    /// <summary>
+    /// Whether the group was recovered in the middle of a split. The queues that still move here keep their numbers, so the recovery must
+    /// not skip those.
+    /// </summary>
     public bool AwaitsSplit { get; init; }
 
     /// <summary>Whether an operator has chosen the members.</summary>
@@ -66,7 +78,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 
     public bool IsMoving => !IsFounded || !Leaving.IsEmpty || !Coming.IsEmpty;
 
-    /// <summary>The members that may have a vote, those that have had one for longest first.</summary>
+    /// <summary>The members that may have a vote: first those that stay, then those that leave, then the new ones.</summary>
     public IEnumerable<NodeId> Holders => Wanted.Except(Coming).Concat(Leaving).Concat(Coming);
 
     /// <summary>Reads the output of <see cref="Encode"/>; null for other bytes.</summary>
@@ -130,7 +142,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 
     public bool IsAt(NodeId node) => Wanted.Contains(node) || Leaving.Contains(node) || Spares.Contains(node);
 
-    /// <summary>Adds which members have the code of its machine; null if it has none.</summary>
+    /// <summary>Returns the entry with the members that have the code of the group's state machine; null for a group without one.</summary>
     public GroupPlace WithHosts(IReadOnlySet<NodeId>? hosts, int level) =>
         this with
         {
@@ -138,7 +150,10 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
             KeepsSpares = hosts is not null && !IsPinned && level >= ClusterLevel.Fourth,
         };
 
-    /// <summary>Changes the spares. Dropping one is a move, because its node deletes the replica only at the end of one.</summary>
+    /// <summary>
+    /// Changes the spares. A dropped spare counts as leaving, which starts a move, because a node deletes its replica only when a move has
+    /// ended.
+    /// </summary>
     public GroupPlace WithSpares(ImmutableArray<NodeId> spares)
     {
         Invariant.Check(IsFounded && !spares.Any(Wanted.Contains));

@@ -22,7 +22,8 @@ internal static class PlannedReplicas
         bool isNew
     )
     {
-        // The member that this machine was before it lost its disk stays in the cluster for a moment.
+        // If this machine has lost its disk, its old member number stays in the cluster for a moment. That member does not count as
+        // present.
         var present = members
             .Members.Where(other => !MembershipPlanner.IsSameMachine(other, self))
             .Select(static other => other.Node)

@@ -23,7 +23,10 @@ internal sealed class Planner
     /// <summary>Replicas leave a disk with less room. Its node is about to refuse data: the log needs two segments.</summary>
     private const long LowWatermarkBytes = 2 * FreeBytesMin;
 
-    /// <summary>The room that a move leaves unless it repairs a group, so that the replica does not come back soon.</summary>
+    /// <summary>
+    /// A move for balance must leave this many bytes free on the new node, so that the replica need not move away again soon. A repair
+    /// needs less.
+    /// </summary>
     private const long HighWatermarkBytes = 2 * LowWatermarkBytes;
 
     private readonly Dictionary<NodeId, Load> _nodes = [];
@@ -114,8 +117,8 @@ internal sealed class Planner
     }
 
     /// <summary>
-    /// The voters of a group after one of them has handed over at its stop; null if none does. A spare takes the vote. Data is copied only
-    /// for a member that leaves for good, or without which the group would lose its majority.
+    /// The new voters of a group in which a voter is stopping; null if nothing changes. A spare takes the vote. A node without a replica
+    /// takes it only if the voter leaves for good, or if the group would lose its majority.
     /// </summary>
     public ImmutableArray<NodeId>? Relieve(GroupPlace place)
     {
@@ -180,7 +183,9 @@ internal sealed class Planner
         return others.Count(IsUp) > others.Length / 2 ? others : [.. others.Where(IsUp)];
     }
 
-    /// <summary>A spare that is down keeps its replica until it counts as dead. Returns null if nothing changes.</summary>
+    /// <summary>
+    /// Chooses the spares of a group; null if they stay the same. A spare that is down keeps its replica until it counts as dead.
+    /// </summary>
     private GroupPlace? PlanSpares(GroupPlace place)
     {
         if (!place.KeepsSpares)
@@ -202,7 +207,10 @@ internal sealed class Planner
     private Load? Substitute(GroupPlace place, ImmutableArray<NodeId> others) =>
         (place.ReadySpares.Count > 0 ? Best(others, Needs.Spare(place)) : null) ?? Best(others, Needs.Of(place));
 
-    /// <summary>A node without the code of a machine can still vote and store its data, until a host takes over.</summary>
+    /// <summary>
+    /// Chooses a node that lacks the code of the group's state machine. It can still vote and store the data, until a node with the code
+    /// takes over.
+    /// </summary>
     private Load? Keeper(GroupPlace place) => place.Hosts is null ? null : Best(place.Wanted, new(place.Bytes, Hosts: null));
 
     private Departure DepartureOf(NodeId member) => _nodes.GetValueOrDefault(member)?.Site.Departure ?? Departure.None;
@@ -225,7 +233,9 @@ internal sealed class Planner
         Count(after, 1);
     }
 
-    /// <summary>Replaces a lost member, or adds a missing one. A dead or unsuitable member stays while no other can take its place.</summary>
+    /// <summary>
+    /// Replaces a lost voter, or adds a missing one. A dead or unsuitable voter stays while no other node can take its place.
+    /// </summary>
     private ImmutableArray<NodeId>? Repair(GroupPlace place)
     {
         foreach (var member in place.Wanted)
@@ -290,7 +300,8 @@ internal sealed class Planner
             var others = members.Remove(member);
             var next = Best(others, needs) ?? node;
             var gain = (Zones: Neighbours(node.Zone, others) - Neighbours(next.Zone, others), Replicas: node.Replicas - next.Replicas);
-            // A node below the mean would get a replica back later.
+            // Only a node with at least the mean number of replicas in its zone gives one up for balance. Any other would get one back
+            // later.
             var isLoaded = (long)node.Replicas * node.Zone.Open.Count >= node.Zone.Replicas;
             if (gain.CompareTo(most) > 0 && (gain.Zones > 0 || isLoaded))
             {
@@ -357,7 +368,8 @@ internal sealed class Planner
             }
         }
 
-        // A group without a running majority cannot move, and must not keep others from it.
+        // A group without a leader cannot move. Its new replicas do not count as arrivals, so that they do not block the moves of other
+        // groups.
         var canMove = !place.Coming.IsEmpty && !place.IsStuck;
         foreach (var member in place.Wanted)
         {
@@ -407,10 +419,16 @@ internal sealed class Planner
 
         public long ComingBytes { get; set; }
 
-        /// <summary>The last part shuffles equal nodes. Otherwise, the same few would share all their groups.</summary>
+        /// <summary>
+        /// The order in which nodes get replicas: fewest replicas, then least traffic. The last part shuffles equal nodes, so that the same
+        /// few do not share all their groups.
+        /// </summary>
         public (int, ulong, ulong) Rank => (Replicas, site.Traffic, site.Node.Value * ((2 * (ulong)Replicas) + 1) * 0x9E3779B97F4A7C15);
 
-        /// <summary>A received state is on the disk twice for a while.</summary>
+        /// <summary>
+        /// Whether the node can take a replica. It needs room for twice the size, because a received state is on the disk twice for a
+        /// while.
+        /// </summary>
         public bool Suits(Needs needs) =>
             site.FreeBytes >= needs.FreeBytes + (2 * (ComingBytes + needs.Bytes)) && needs.Hosts?.Contains(site.Node) != false;
     }

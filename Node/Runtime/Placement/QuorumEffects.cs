@@ -46,7 +46,10 @@ internal sealed class QuorumEffects(ClusterSurvey survey)
         ];
     }
 
-    /// <summary>What still has to move, and what cannot. It is empty once the member has nothing left.</summary>
+    /// <summary>
+    /// The votes and replicas that a drain still has to move off a member, and those that it cannot move. Empty once the member has none
+    /// left.
+    /// </summary>
     public IEnumerable<Effect> OfDrain(NodeId member)
     {
         if (FirstVoters.Contains(member))

@@ -40,7 +40,9 @@ internal sealed class Replicas(
     /// <summary>Groups whose snapshots await a repair. If one cannot be loaded, its replica stays down, and the others run.</summary>
     public IReadOnlySet<GroupId> Damaged { get; init; } = new HashSet<GroupId>();
 
-    /// <summary>Starts the stored replicas, before the loop starts. So they need no quorum of the first group.</summary>
+    /// <summary>
+    /// Starts the replicas that are stored in the log. This happens before the loop starts, so it needs no quorum of the first group.
+    /// </summary>
     /// <exception cref="StorageException">One is too damaged.</exception>
     public void StartStored(string folder)
     {
@@ -65,7 +67,10 @@ internal sealed class Replicas(
         }
     }
 
-    /// <summary>Follows an entry of the directory. Must be called by an event.</summary>
+    /// <summary>
+    /// Starts, founds or deletes this node's replica of a group, as its entry in the placement directory says. Must be called by an event
+    /// of the loop.
+    /// </summary>
     /// <param name="place">
     /// The entry, from a linearizable read of this process. An older one could found a group for the second time.
     /// </param>
@@ -93,7 +98,8 @@ internal sealed class Replicas(
 
         if (!place.IsAt(self))
         {
-            // A later commit means that the group has come back, and the entry is old.
+            // The replica is deleted only after the move has ended. If it has committed entries beyond the end of that move, the group has
+            // come back to this node, and the directory entry is outdated.
             return core is null || place.IsMoving || core.HardState.Commit > place.Settled || Delete(place, core);
         }
 
@@ -104,7 +110,8 @@ internal sealed class Replicas(
             return false;
         }
 
-        // An older copy of the data folder may be from when this node was the only voter.
+        // A single voter may lead only if its log reaches the end of the last move. A shorter log may be an old copy of the data folder,
+        // from before other voters were added.
         if (core.LastIndex >= place.Settled && GroupEpoch.Of(core.LastIndex) == place.Epoch)
         {
             core.LeadAlone();
@@ -191,7 +198,8 @@ internal sealed class Replicas(
         }
         else if (!place.IsFounded)
         {
-            // If the founder fails, the next recovery needs this replica.
+            // The replica from before the recovery is kept until the new epoch is founded. If the founder fails, the next recovery needs
+            // it.
             return true;
         }
         else if (group is null || TryStop(group))
@@ -208,7 +216,7 @@ internal sealed class Replicas(
         return false;
     }
 
-    /// <summary>Loads a replica again whose new snapshot could not be stored.</summary>
+    /// <summary>Starts a stopped replica again, after the first snapshot of its new epoch could not be stored.</summary>
     private RaftGroup? Restart(GroupLog stored)
     {
         if (!Damaged.Contains(stored.Id))
@@ -220,7 +228,10 @@ internal sealed class Replicas(
         return groups.Find(stored.Id);
     }
 
-    /// <summary>Replaces the log by the first snapshot of an epoch. It has all entries, also those not known to be committed.</summary>
+    /// <summary>
+    /// Replaces the log by the first snapshot of a new epoch. That snapshot includes all stored entries, even those not known to be
+    /// committed.
+    /// </summary>
     private void Refound(GroupPlace place, RaftGroup? group, GroupLog stored, MemberDirectory founders)
     {
         if (group is null ? !place.IsEmptied : !group.IsAtRest)
@@ -285,7 +296,8 @@ internal sealed class Replicas(
             return TryStop(group);
         }
 
-        // No entry has the term of the mark, so a start does not take it for a snapshot of the old log.
+        // The deletion is marked by a snapshot without members. Its term is zero, which no entry has, so a start cannot mistake it for a
+        // snapshot of the old log.
         Store(place.Id, new SnapshotMetadata(place.Settled.Next, Term.Zero, ConfState.Empty), new MemberDirectory().Save, mark =>
         {
             if (core.HardState.Commit <= place.Settled && TryStop(group))

@@ -8,13 +8,13 @@ namespace Wetware.Host.Placement;
 /// <param name="Zone">Its label "zone"; empty if it has none.</param>
 internal sealed record Site(NodeId Node, string Zone)
 {
-    /// <summary>Whether it answers, wants to vote, and is not stopping.</summary>
+    /// <summary>Whether the member can take replicas: it answers, wants to vote, and is not stopping.</summary>
     public bool IsOpen { get; init; } = true;
 
     /// <summary>Whether it answers.</summary>
     public bool IsUp { get; init; } = true;
 
-    /// <summary>Whether an operator has drained it. Invariant: it is not open then.</summary>
+    /// <summary>Whether an operator has drained the member. Invariant: <see cref="IsOpen"/> is false then.</summary>
     public bool IsDrained { get; init; }
 
     /// <summary>Whether it is stopping.</summary>

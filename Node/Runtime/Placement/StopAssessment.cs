@@ -14,7 +14,9 @@ internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
 
     private bool Leaves => survey.Find(member) is { LeavesOnStop: true };
 
-    /// <summary>The leader of the first group plans all handovers.</summary>
+    /// <summary>
+    /// Whether votes can be handed over. The leader of the first group plans that, so it needs a majority and a release that can.
+    /// </summary>
     private bool CanHandOver => HasMajority(GroupInfo.First) && survey.LeaderOf(GroupInfo.First) is not { IsLegacy: true };
 
     private IEnumerable<GroupId> Groups => survey.Places.Select(static place => place.Id).Prepend(GroupInfo.First);
@@ -106,17 +108,22 @@ internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
             return false;
         }
 
-        // With a majority, a leader will come.
+        // The group has a majority, so it will elect a leader. The plan is therefore computed as if it had one.
         return IsChanging(survey.LatestOf(place.Id)!)
             || (place.Holders.Contains(member) && planner.Relieve(place with { IsStuck = false }) is not null)
             || ((place.Leaving.Contains(member) || (place.IsMoving && IsNeeded(place.Id))) && place.Coming.All(survey.IsUp));
     }
 
-    /// <summary>The planner counts on the members of a move, which have no vote until it ends.</summary>
+    /// <summary>
+    /// Whether the current voters have no working majority without the member. The new members of a move do not help, because they have no
+    /// vote yet.
+    /// </summary>
     private bool IsNeeded(GroupId group) =>
         survey.LatestOf(group)!.Voters is var voters && voters.Remove(member).Count(survey.CanStore) <= voters.Length / 2;
 
-    /// <summary>A voter that has not applied the end of a change would still ask the member for its vote.</summary>
+    /// <summary>
+    /// Whether a change of voters has not reached all running voters yet. One that has not applied it would still need the member's vote.
+    /// </summary>
     private bool IsChanging(GroupStatus latest) =>
         latest.IsJoint
         || survey

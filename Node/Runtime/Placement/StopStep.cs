@@ -3,12 +3,12 @@ namespace Wetware.Host.Placement;
 /// <summary>What a node does next during its graceful stop.</summary>
 internal enum StopStep
 {
-    /// <summary>A vote is moving, or will.</summary>
+    /// <summary>The node keeps running, because one of its votes is moving to another member, or soon will.</summary>
     Wait,
 
     /// <summary>It has no vote left, and asks for its removal.</summary>
     AwaitRemoval,
 
-    /// <summary>Waiting would change nothing.</summary>
+    /// <summary>The node stops now, because waiting would change nothing.</summary>
     Stop,
 }

@@ -5,8 +5,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Placement;
 
 /// <summary>
-/// The log of a replica that was deleted. A snapshot without members marks that. Until a leader sends another one, the core sees an empty
-/// log with its old term and vote.
+/// The log of a replica that was deleted, which is marked by a snapshot without members. Until a leader sends a real snapshot, the core
+/// sees an empty log, but keeps its old term and vote.
 /// </summary>
 internal sealed class VacantStorage(GroupLog stored) : IRaftStorage
 {

@@ -26,7 +26,7 @@ namespace Wetware.Host.Repair;
 /// </remarks>
 internal sealed class DamageRepair : IAsyncDisposable
 {
-    /// <summary>Payloads that are listed in one call on the loop.</summary>
+    /// <summary>The number of damaged payloads that one call on the loop lists, so that the call stays short.</summary>
     private const int PageCount = 256;
 
     /// <summary>The most damaged payloads that one round logs, and that the health condition names.</summary>

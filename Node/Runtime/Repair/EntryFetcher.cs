@@ -13,15 +13,15 @@ using Peer = Wetware.Protocol.Wire.Consensus.Client;
 namespace Wetware.Host.Repair;
 
 /// <summary>
-/// Feeds the <see cref="EntryRepair"/> of each group whose start has found damaged entries. A leader would send them, but a member with
-/// such an entry does not campaign, so there may be none.
+/// Fetches copies of the log entries that a start has found damaged, and gives them to the group's <see cref="EntryRepair"/>. Normally, a
+/// leader sends them again. But a member with a damaged entry does not campaign, so the group may have no leader.
 /// </summary>
 internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter router, ILogger logger)
 {
-    /// <summary>The pause before each round. It leaves the repair to a leader, which needs no restart.</summary>
+    /// <summary>The pause before each round. It gives a leader the time to send the entries, which needs no restart of this node.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a node serves its other groups between two starts that fetch a state.</summary>
+    /// <summary>The least time between two restarts that fetch a snapshot. Meanwhile, the node serves its other groups.</summary>
     private static readonly TimeSpan s_statePause = TimeSpan.FromMinutes(1);
 
     private readonly MemberDirectory _logged = new();
@@ -64,7 +64,7 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
                 var compacted = await LearnAsync(group.Id, repair, members, stop).ConfigureAwait(false);
                 var left = await RestoreAsync(group, repair, members, stop).ConfigureAwait(false);
 
-                // A part is worth a start too: its entries may name the members that have the rest.
+                // Even a partial repair is worth a restart, because the restored entries may name the members that have the rest.
                 needsStart |= await OnLoopAsync(() => repair.HasRestored).ConfigureAwait(false);
                 if (left is not { } missing)
                 {
@@ -124,6 +124,7 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
         return new(new(results.Term), index, (EntryType)results.Kind, results.Bytes.ToArray());
     }
 
+    /// <summary>Asks the members for the terms of their logs, from which the repair learns which entries it needs.</summary>
     /// <returns>For each member that has answered, the last entry that it has only in a snapshot.</returns>
     private async Task<List<LogIndex>> LearnAsync(GroupId group, EntryRepair repair, NodeId[] members, CancellationToken stop)
     {
@@ -142,7 +143,7 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     {
         while (await OnLoopAsync(() => repair.Next).ConfigureAwait(false) is { } index)
         {
-            // An intact entry counts as lost if a lost batch may have replaced it.
+            // The node's own copy is tried first. An intact entry also counts as lost if a lost write may have replaced it.
             if (
                 !await OnLoopAsync(() => group.ReadStored(index) is { } own && repair.TryRestore(own)).ConfigureAwait(false)
                 && !await FetchAsync(group.Id, repair, index, members, stop).ConfigureAwait(false)
@@ -155,7 +156,10 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
         return null;
     }
 
-    /// <summary>Moves the member that has the entry to the front, so that a silent one does not delay each entry.</summary>
+    /// <summary>
+    /// Asks the members for one entry. The member that has it is moved to the front, so that a silent member does not delay each further
+    /// entry.
+    /// </summary>
     private async Task<bool> FetchAsync(GroupId group, EntryRepair repair, LogIndex index, NodeId[] members, CancellationToken stop)
     {
         foreach (var (i, member) in members.Index())

@@ -10,8 +10,9 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Repair;
 
 /// <summary>
-/// Gives up what is damaged in the only copy of a group, so that the rest goes on: messages and values, which then fail one by one,
-/// and the frontier of a crawl. Only for the sole member of a group that does not run: another replica may have the data.
+/// Gives up the damaged data in the only copy of a group, so that the rest stays available. Damaged messages and values then fail when they
+/// are read, and a crawl loses its damaged URLs. It applies only to a stopped group with one member, because another replica might have the
+/// data.
 /// </summary>
 internal static class LastCopySalvage
 {
@@ -33,7 +34,8 @@ internal static class LastCopySalvage
                 return false;
             }
 
-            // A snapshot is named by its index, and the damaged one may have the last.
+            // A snapshot is named by its index, and the damaged one may be at the last index. A command without effect gives the new one a
+            // higher index.
             group.Execute(QueueCommand.Tick);
             var metadata = new SnapshotMetadata(group.Last, group.Term, group.Configuration);
             // An interrupted attempt may have left a part of that snapshot.
@@ -61,7 +63,10 @@ internal static class LastCopySalvage
 
     private static bool IsOfCrawl(string queue) => Encoding.UTF8.GetBytes(queue).AsSpan().StartsWith(QueueLimits.ReservedNames);
 
-    /// <summary>Damaged messages and values stay, and fail one by one.</summary>
+    /// <summary>
+    /// Marks the payloads in damaged files as lost, so that the state no longer needs those files. Their messages and keys stay, and fail
+    /// when they are read.
+    /// </summary>
     private static bool TryLeaveDamagedFiles(OfflineGroup group)
     {
         var repair = group.Machine.Current.Repair;

@@ -4,7 +4,10 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Repair;
 
-/// <summary>Finds whom to ask for a repair. A member that has joined after a damaged entry is in no applied configuration.</summary>
+/// <summary>
+/// Finds the members that the log names, so that a repair can ask them. A member that joined after a damaged entry is in no configuration
+/// that this node has applied.
+/// </summary>
 internal static class LoggedMembers
 {
     /// <summary>The members that the configuration changes after the snapshot name, in the order of the log.</summary>

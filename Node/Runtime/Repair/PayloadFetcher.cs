@@ -25,7 +25,7 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
 
     private readonly ConcurrentDictionary<NodeId, long> _silent = new();
 
-    /// <summary>When a query last waited in vain. Those that follow within the backoff do not wait.</summary>
+    /// <summary>When a query last timed out waiting for a member. Queries within the backoff after that do not wait.</summary>
     private long _timedOutAt;
 
     /// <summary>Raised when a query has had a payload replaced.</summary>
@@ -43,8 +43,8 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
     }
 
     /// <summary>
-    /// Repairs a payload that a query needs. Its failure makes a consumer skip the message, so it retries members that have not answered:
-    /// they may be starting.
+    /// Repairs a payload that a query needs. If that fails, a consumer skips the message. So members that have not answered are asked again
+    /// for a while, because they may be starting.
     /// </summary>
     /// <inheritdoc cref="RepairAsync" path="/exception"/>
     public async Task<bool> RepairForQueryAsync(ReplicaQueues replica, DamagedPayload damaged)
@@ -79,7 +79,7 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
     /// <exception cref="IOException">The disk fails.</exception>
     public async Task<Result> RepairAsync(ReplicaQueues replica, DamagedPayload damaged, CancellationToken stop)
     {
-        // A missing file may be back.
+        // The node's own copy is tried first, because a file that was missing may be back.
         var own = damaged.IsInDamagedFile
             ? await replica.CallAsync(machine => machine.Repair.Read(damaged.Queue, damaged.Offset, damaged.Key.Span)).ConfigureAwait(false)
             : null;

@@ -32,13 +32,13 @@ internal sealed class Scrubber(
     ILogger logger
 )
 {
-    /// <summary>What a read counts for at least, so that the rate also limits the reads of small files.</summary>
+    /// <summary>Each read counts as at least this many bytes, so that the rate also limits the reads of small files.</summary>
     private const int ReadBytesMin = 16 << 10;
 
     /// <summary>Bytes of entries that are read in one step.</summary>
     private const int EntryBytesMax = 256 << 10;
 
-    /// <summary>The first pass leaves the disk to the start of the node.</summary>
+    /// <summary>The delay of the first pass, so that it does not compete with the start of the node for the disk.</summary>
     private static readonly TimeSpan s_firstAfter = TimeSpan.FromSeconds(10);
 
     /// <summary>Shorter pauses are added up, so that the node wakes less often.</summary>
@@ -56,7 +56,9 @@ internal sealed class Scrubber(
 
     public required FolderLevel Level { get; init; }
 
-    /// <summary>A key in another place may be there only during a start, so it is not read.</summary>
+    /// <summary>
+    /// Whether the node's key is in the data folder. A key elsewhere is not verified, because it may be available only during the start.
+    /// </summary>
     public required bool HasKeyInFolder { get; init; }
 
     /// <summary>Runs passes until the node stops.</summary>
@@ -116,7 +118,8 @@ internal sealed class Scrubber(
         var folder = blobs();
         foreach (var block in folder is null ? [] : BlockFile.List(folder.FullPath))
         {
-            // The folder reads the block again, because it may have been incomplete, and deletes a damaged one.
+            // A block that looks damaged may only have been incomplete. So the blob store reads it again, and deletes it if it is really
+            // damaged.
             if (await ReadAsync(block.Bytes, () => block.IsDamaged() && folder!.Read(block.Cid) is null, stop).ConfigureAwait(false))
             {
                 Metrics.Found.Add(1);
@@ -127,7 +130,10 @@ internal sealed class Scrubber(
         await ScrubMetadataAsync(stop).ConfigureAwait(false);
     }
 
-    /// <summary>A cached page would hide damage. Parts and blobs can be many, so each leaves the cache only just before it is read.</summary>
+    /// <summary>
+    /// Drops the files from the page cache, which would hide damage on the disk. Snapshot parts and blobs can be many, so each of those is
+    /// dropped only just before it is read.
+    /// </summary>
     private void EvictFiles()
     {
         foreach (var path in Folder.Files)
@@ -192,7 +198,7 @@ internal sealed class Scrubber(
         }
         catch (Exception failure) when (failure is LogFormatException or FileNotFoundException)
         {
-            // The snapshot has reported its damage, and is replaced as a whole.
+            // The reader has already reported the damage. The repair replaces the whole snapshot, so the rest need not be read.
         }
     }
 

@@ -153,7 +153,8 @@ internal sealed class StateRepair(
 
         await Task.Delay(_restartDelay, pool.Time, stop).ConfigureAwait(false);
 
-        // With jitter, members with damage in other groups do not restart at the same time again.
+        // The pause has jitter. Otherwise, two members with damage in different groups could restart together again, and neither could help
+        // the other.
         var retry = new Retry(1.5 * s_ledFirst, pool.Time);
         do
         {

@@ -29,7 +29,7 @@ internal sealed class Forwarder(
     TimeSpan timeout
 ) : Batcher<Forwarder.Forward>(isOrdered: true)
 {
-    // The leader that was reached last. Only the start of a request uses it.
+    // The leader that was reached last, with its peer id. Only StartAsync uses it, one call at a time.
     private (NodeId Node, PeerId Peer) _reached;
 
     /// <summary>Sends a command.</summary>
@@ -55,7 +55,7 @@ internal sealed class Forwarder(
 
     protected override async ValueTask StartAsync(List<Forward> batch)
     {
-        // Read before the leader, so that a change in between is not missed.
+        // The leadership token is read before the leader, so that a change in between cancels the request.
         var patience = new Deadline(timeout, pool.Time, group.Leadership);
         var leader = group.Topology.Leader;
         var (remote, trouble) = await ReachAsync(leader, patience.Token).ConfigureAwait(false);

@@ -26,7 +26,10 @@ internal sealed class GroupPeers(
     /// <summary>How long a member has for a small answer. Then it counts as silent, and another one is asked.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a survey waits for a member that did not answer the last time, so that a lost one slows no repair.</summary>
+    /// <summary>
+    /// How long a survey waits for a member that did not answer the last time. It is short, so that a lost member does not slow down every
+    /// survey.
+    /// </summary>
     private static readonly TimeSpan s_glance = TimeSpan.FromMilliseconds(200);
 
     private readonly ConcurrentDictionary<NodeId, bool> _silent = new();
@@ -36,10 +39,12 @@ internal sealed class GroupPeers(
 
     public NodeId Self => first.Topology.Node;
 
-    /// <summary>Returns what watches another member while requests wait there.</summary>
+    /// <summary>Returns the monitor that checks whether a member still answers while requests wait there.</summary>
     public MemberPulse PulseOf(NodeId member) => _pulses.TryGetValue(member, out var pulse) ? pulse : AddPulse(member);
 
-    /// <summary>Returns peers that also reach members which neither the applied state nor gossip knows.</summary>
+    /// <summary>
+    /// Returns a copy that also asks <paramref name="findOther"/> for members that neither the applied state nor gossip knows.
+    /// </summary>
     public GroupPeers Including(Func<NodeId, MemberInfo?> findOther) =>
         new(health, first, pool, member => find(member) ?? (findOther(member) is { } other ? (other.Peer, other.Addresses) : null));
 
@@ -63,7 +68,7 @@ internal sealed class GroupPeers(
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException or TimeoutException)
         {
             stop.ThrowIfCancellationRequested();
-            // A client must not take the loss of this connection for that of its own.
+            // The failure is wrapped, so that a client does not mistake the loss of this connection for the loss of its own.
             throw new WetwareException(
                 FailureReason.Unavailable,
                 $"member {member}: {(limit.IsCancellationRequested ? "it does not answer" : failure.Message)}"
@@ -123,7 +128,7 @@ internal sealed class GroupPeers(
             var replicas = await CallAsync(member, Patience, static (remote, limit) => ReadAsync(remote, all: true, limit), stop)
                 .ConfigureAwait(false);
             _silent.TryRemove(member, out _);
-            // A machine that has lost its disk answers as another member.
+            // A machine that has lost its disk answers with a new member number. Its replicas must not count for the old member.
             return replicas.FindAll(status => status.Node == member);
         }
         catch (WetwareException)

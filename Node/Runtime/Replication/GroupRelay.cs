@@ -13,17 +13,21 @@ namespace Wetware.Host.Replication;
 internal sealed class GroupRelay(GroupRouter router, GroupPeers peers, TimeSpan timeout)
 {
     /// <summary>
-    /// Bytes of requests that wait at other members for a message or a change. They share their connections with Raft, so further ones wait
-    /// here for room. After <see cref="RoomMillisecondsMax"/>, they ask without a wait, so that they miss nothing for longer.
+    /// The most bytes of long polls that wait at other members for a message or a change. They share their connections with Raft, so
+    /// further ones wait here. After <see cref="RoomMillisecondsMax"/>, such a request is sent as a plain query, so that it still sees new
+    /// data.
     /// </summary>
     private const long WaitingBytesMax = 4 << 20;
 
     private const uint RoomMillisecondsMax = 1_000;
 
-    /// <summary>Bytes that such a request costs besides its query.</summary>
+    /// <summary>Bytes that are charged for a waiting long poll besides its query.</summary>
     private const int WaitBytes = 2 << 10;
 
-    /// <summary>Which of its holders a group is asked at. It changes after a failure, and is the first again after a move.</summary>
+    /// <summary>
+    /// For each group, the position of the replica that is asked next. It advances after a failure, and returns to the first when the
+    /// group's placement changes.
+    /// </summary>
     private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Holder, int Failures)> _cursors = new();
 
     private readonly FairSemaphore<GroupId> _waitingBytes = new(WaitingBytesMax, holdersPerKey: int.MaxValue);
@@ -53,7 +57,8 @@ internal sealed class GroupRelay(GroupRouter router, GroupPeers peers, TimeSpan 
             at = (at + 1) % holders.Length;
         }
 
-        // If all have failed, they are probably slow and not frozen.
+        // A request is normally given up when its member misses a liveness check. Once all members have failed, they are probably slow and
+        // not frozen, so it waits for its full timeout.
         var isPatient = failures >= holders.Length;
         var sending = holders[at] == peers.Self ? router.ServeAsync(request, stop) : CallAsync(holders[at], request, isPatient, stop);
         var outcome = await sending.ConfigureAwait(false);

@@ -56,7 +56,7 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
     {
         if (Group is { IsAsleep: true, Topology: { IsLeader: false } status })
         {
-            // A sleeping follower would not notice that its leader is gone.
+            // A sleeping follower would not notice that its leader is gone. This event wakes it.
             _ = Loop.Post(new RaftEvent(RaftEventKind.Unreachable, Group.Id) { Node = status.Leader });
         }
 
@@ -85,7 +85,10 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
 
     public void Dispose() => _ = _ended.CancelAsync();
 
-    /// <summary>Proposals end as unknown when the leader changes. Otherwise, those of a leader that lost the others would wait for them.</summary>
+    /// <summary>
+    /// Ends the pending proposals with an unknown outcome whenever the leader changes. Otherwise, the callers of a leader that is cut off
+    /// would wait for their full timeout.
+    /// </summary>
     private void EndProposalsWithLeadership() =>
         Loop.Jobs.Guard.Register(
             () =>

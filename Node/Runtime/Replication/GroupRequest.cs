@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Replication;
 
-/// <summary>A permitted request to a machine of a group.</summary>
+/// <summary>A request to a state machine of a group. The caller's rights have already been checked.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Kind">The kind.</param>
 /// <param name="Bytes">The command or query.</param>
@@ -11,7 +11,7 @@ internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, Re
     /// <summary>The longest wait, after which a client has to ask again.</summary>
     private const uint WaitMillisecondsMax = 60_000;
 
-    /// <summary>What a wait is for, by the machine's number for it.</summary>
+    /// <summary>The number of the object that a long poll waits for, such as a queue.</summary>
     public uint Subject { get; init; }
 
     public ulong Offset { get; init; }

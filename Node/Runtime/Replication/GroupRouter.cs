@@ -23,11 +23,11 @@ internal sealed class GroupRouter : IGroupRouter
     private readonly GroupRelay _relay;
     private readonly ConcurrentDictionary<GroupId, LocalGroup> _local = new();
 
-    // Each request to an unknown group reads the directory.
+    // Each request to an unknown group reads the placement directory, so concurrent reads are joined.
     private readonly ReadCoalescer<List<GroupPlace>> _localPlaces;
     private readonly ReadCoalescer<List<GroupPlace>> _places;
 
-    /// <summary>Ends when this run has read the directory linearizably, or has tried for a while.</summary>
+    /// <summary>Completes when this process has read the placement directory linearizably once, or has given up on that.</summary>
     private Task? _informed;
 
     /// <param name="first">The first group, of which every node has a replica.</param>
@@ -108,7 +108,7 @@ internal sealed class GroupRouter : IGroupRouter
                 return outcome;
             }
 
-            // Jitter would reorder commands.
+            // The pause has no jitter, which would let a later command overtake an earlier one.
             retry ??= new(s_pause, Time)
             {
                 Started = started,
@@ -127,7 +127,8 @@ internal sealed class GroupRouter : IGroupRouter
 
     private async Task<Outcome> LocateAndSendAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
-        // Members that return after their group was recovered can elect a leader. It must not take commands that would be lost.
+        // The first request waits for a current directory. Members that were away while their group was recovered can elect a leader of the
+        // old epoch, and commands sent to it would be lost.
         _informed ??= _places.ReadAsync().WaitAsync(GroupPeers.Patience, Time, CancellationToken.None);
         await _informed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

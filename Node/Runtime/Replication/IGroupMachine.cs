@@ -18,6 +18,8 @@ internal interface IGroupMachine
     /// </summary>
     ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop);
 
-    /// <summary>Called before a backup of the replica, to write to the log what a restore can check.</summary>
+    /// <summary>
+    /// Called before a backup of the replica. Writes a checksum of the state to the log, which a restore can compare with its own result.
+    /// </summary>
     Task CheckpointAsync(CancellationToken stop) => Task.CompletedTask;
 }

@@ -6,7 +6,7 @@ namespace Wetware.Host.Replication;
 /// <summary>Knows which members have the replicas of each group after the first. Safe for concurrent use.</summary>
 internal interface IGroupPlaces
 {
-    /// <summary>The places after the latest read.</summary>
+    /// <summary>The planned members of each placement group, as of the latest read.</summary>
     IReadOnlyDictionary<GroupId, GroupPlace> Places { get; }
 
     /// <summary>Reads the places.</summary>

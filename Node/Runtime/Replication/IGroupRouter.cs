@@ -11,13 +11,14 @@ internal interface IGroupRouter
     TimeProvider Time { get; }
 
     /// <summary>
-    /// Sends a request whose sender does not retry, such as the node's own upkeep. Only a command can have another outcome than committed.
+    /// Sends a request with retries, for a sender that has none of its own, such as the node's background work. A command returns any
+    /// outcome; other requests throw unless they are answered.
     /// </summary>
     /// <exception cref="WetwareException">There is no such group, or it has not answered another request than a command.</exception>
     Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Sends a request of a client. A command is sent exactly once, because its client has the retry loop. The bytes and the recipient's
+    /// Sends a request of a client. A command gets only one attempt, because the client has the retry loop. The bytes and the recipient's
     /// buffer are borrowed until the task ends.
     /// </summary>
     /// <inheritdoc cref="SendAsync" path="/exception"/>

@@ -11,7 +11,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Replication;
 
-/// <summary>This node as a member of its cluster: the parts of consensus on which replication, the services and the control plane stand.</summary>
+/// <summary>
+/// This node as a member of its cluster: the parts of the consensus layer that replication, the services and the control plane use.
+/// </summary>
 internal interface ILocalMember
 {
     /// <summary>This node as a member. Its number depends on the data folder.</summary>

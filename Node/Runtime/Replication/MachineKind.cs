@@ -3,7 +3,7 @@ namespace Wetware.Host.Replication;
 /// <summary>The state machines that share the log of a group.</summary>
 internal enum MachineKind
 {
-    /// <summary>The one that every group has.</summary>
+    /// <summary>The machine for queues and keys, which every group has.</summary>
     BuiltIn,
 
     /// <summary>The one that an application has registered, if the group has one.</summary>

@@ -25,7 +25,7 @@ internal sealed class MemberPulse(Func<TimeSpan, Task> ask, TimeProvider time)
     private int _waiting;
     private bool _isRunning;
 
-    /// <summary>Whether the member has lately missed a check.</summary>
+    /// <summary>Whether the member has missed a liveness check within the last few seconds.</summary>
     public bool IsSilent => Volatile.Read(ref _silentAt) is > 0 and var at && time.GetElapsedTime(at) < s_avoided;
 
     /// <summary>Called before a request. Call <see cref="Leave"/> after it.</summary>

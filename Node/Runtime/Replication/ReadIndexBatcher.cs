@@ -16,7 +16,10 @@ namespace Wetware.Host.Replication;
 internal sealed class ReadIndexBatcher(Action<PendingRead, TimeSpan> read, TimeSpan timeout, TimeProvider time)
     : Batcher<ReadIndexBatcher.Query>
 {
-    /// <summary>A confirmation that takes longer may be lost, or far away. Later queries do not wait for it.</summary>
+    /// <summary>
+    /// A ReadIndex round that takes longer may be lost, or the leader is far away. New queries then start another round without waiting for
+    /// it.
+    /// </summary>
     private static readonly TimeSpan s_overdue = TimeSpan.FromMilliseconds(10);
 
     private long _startedAt;

@@ -7,7 +7,10 @@ internal enum RequestKind : byte
     Query = 1,
     AwaitReady = 2,
 
-    /// <summary>With a time, it only waits, because one change can wake many. Without one, it reads the changes.</summary>
+    /// <summary>
+    /// Asks for changes of keys. With a wait time, it only waits and returns no changes, because one change can wake many requests. Without
+    /// one, it reads them.
+    /// </summary>
     AwaitChanges = 3,
     AwaitOffset = 4,
 

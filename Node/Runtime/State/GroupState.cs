@@ -81,7 +81,9 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
     public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) =>
         MachineKinds.Of(command.Span) == MachineKind.Application ? SpaceEffect.Fills : Queues.EffectOf(command);
 
-    /// <summary>The machine of the application answers on its own thread instead.</summary>
+    /// <summary>
+    /// Answers a query for queues and keys. Queries for the application's machine do not come here: they run on its own thread.
+    /// </summary>
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => Queues.Query(query, answer);
 
     public bool Compact()

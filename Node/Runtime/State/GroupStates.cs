@@ -24,11 +24,17 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
     /// <summary>Ticks without a request after which a group sleeps: two seconds at the default tick. Waking it takes no time.</summary>
     private const int QuiesceTicks = 40;
 
-    /// <summary>More messages of one outbox, and more queues, than the survivor of a group can have missed.</summary>
+    /// <summary>
+    /// After a recovery, the offsets of each outbox and the numbers of queues skip ahead by these amounts. They exceed what the surviving
+    /// replica can have missed, so no number is used twice.
+    /// </summary>
     private const ulong LostMessagesMax = 1 << 28;
     private const int LostQueuesMax = 1 << 20;
 
-    /// <summary>More changes of keys than a replica can lack.</summary>
+    /// <summary>
+    /// After a recovery, the revision of keys skips ahead by this amount, which exceeds the changes that the surviving replica can have
+    /// missed.
+    /// </summary>
     private const ulong LostRevisionsMax = 1 << 28;
 
     private readonly ConcurrentDictionary<GroupId, Replica> _placed = new();
@@ -119,7 +125,8 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
             machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], reply);
         }
 
-        // A cursor in another group can be ahead of its outbox, and would skip new messages.
+        // Another group may already have received outbox messages that this replica lacks. If their offsets were used again, that group
+        // would skip the new messages as duplicates.
         foreach (var outbox in Outbox.Among(group.Id, machine.Queues.Ask(QueueQuery.Queues).Queues))
         {
             machine.Queues.Current.SkipOffsets(outbox.Id, LostMessagesMax);

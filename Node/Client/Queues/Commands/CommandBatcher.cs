@@ -16,7 +16,7 @@ namespace Wetware.Client;
 internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFlight) : Batcher<TCommand>(isOrdered: true), IWorkItem
     where TCommand : PendingCommand<TStatus>
 {
-    /// <summary>Batches in flight. A single one would leave the leader idle while its answer is under way.</summary>
+    /// <summary>The most batches in flight. With only one, the leader would be idle while its answer travels to the client.</summary>
     public const int InFlightMax = 2;
 
     /// <summary>

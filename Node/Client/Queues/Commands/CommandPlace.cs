@@ -1,4 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>A place in the window of a command session. A machine executes each number there once, and keeps the last reply.</summary>
+/// <summary>
+/// The session and the number of a command. The state machine executes each such pair once, and keeps the reply for a retry.
+/// </summary>
 internal readonly record struct CommandPlace(ulong Session, ulong Number);

@@ -128,7 +128,7 @@ internal abstract class CommandSender<TStatus>
                 if (outcome.Kind != OutcomeKind.Committed)
                 {
                     attempts.CountFailure(outcome);
-                    // Jitter would reorder commands.
+                    // The pause has no jitter, which would let a later command overtake an earlier one.
                     await (retry ??= new(s_pause) { HasJitter = false }).DelayAsync(cancellationToken).ConfigureAwait(false);
                     continue;
                 }

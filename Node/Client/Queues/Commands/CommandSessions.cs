@@ -184,6 +184,8 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
         public bool IsForgotten { get; set; }
     }
 
-    /// <summary>A place in the machine's window, and the number of its next command. One command at a time uses a place.</summary>
+    /// <summary>
+    /// A slot for one reply in a command session, and the number of the next command that uses it. Only one command at a time does.
+    /// </summary>
     internal readonly record struct Place(Opened Session, ulong Number);
 }

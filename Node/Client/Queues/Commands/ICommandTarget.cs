@@ -9,7 +9,7 @@ internal interface ICommandTarget
     /// <inheritdoc cref="SessionOwner.IsRecovering"/>
     bool IsRecovering => false;
 
-    /// <summary>Whether later commands will take another way, and so could overtake those in flight.</summary>
+    /// <summary>Whether the route to the leader is about to change, so that later commands could overtake those in flight.</summary>
     bool IsRerouting => false;
 
     /// <summary>The cluster level that a group is likely to have reached; 0 if it is not known.</summary>

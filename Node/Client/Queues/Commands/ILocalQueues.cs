@@ -4,7 +4,7 @@ using Wetware.Protocol;
 namespace Wetware.Client;
 
 /// <summary>
-/// The queue service of a node in this process. It makes the same checks as for a call, and fails in the same way, but needs no message.
+/// The queue service of a node in this process. It checks and fails like a remote call, but without encoding an RPC message.
 /// </summary>
 internal interface ILocalQueues : ICommandTarget
 {

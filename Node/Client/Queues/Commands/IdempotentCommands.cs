@@ -6,14 +6,19 @@ namespace Wetware.Client;
 /// <summary>Sends commands with idempotency keys. A repeat from any client gets the reply to the first.</summary>
 internal static class IdempotentCommands
 {
-    /// <summary>A command that writes nothing. Its reply is that of an earlier one, if it <see cref="QueueReply.IsReplayed"/>.</summary>
+    /// <summary>
+    /// Creates a command that only looks up an idempotency key. If its reply <see cref="QueueReply.IsReplayed"/>, that is the recorded
+    /// reply to an earlier command.
+    /// </summary>
     public static QueueCommand Recall(Idempotency key, QueueId place) =>
         QueueCommand.Tick.In(place.Group) with
         {
             Idempotency = key with { Queue = place.Value },
         };
 
-    /// <summary>The queue that decides about the placement group of a command. For keys, it has no number.</summary>
+    /// <summary>
+    /// The queue whose placement group executes a command. For an operation on keys, the id has only a group and no queue number.
+    /// </summary>
     public static QueueId PlaceOf(QueueCommand command) =>
         command.Operations is [var first, ..] all
             ? all.FirstOrDefault(static one => one.Kind != OperationKind.Enqueue, first).Queue
@@ -43,7 +48,7 @@ internal static class IdempotentCommands
         }
         catch (WetwareException failure) when (isConsuming && failure.Reason == FailureReason.Exhausted)
         {
-            // Consumers and purges are what free room, so they go on without a record.
+            // There is no room for the idempotency record. Leases, acks and purges are what frees room, so they are sent again without one.
         }
 
         return await RouteAsync(commands, command, key with { Lifetime = TimeSpan.Zero }, stop).ConfigureAwait(false);
@@ -51,7 +56,8 @@ internal static class IdempotentCommands
 
     private static async Task<QueueReply> RouteAsync(PinnedCommands commands, QueueCommand given, Idempotency key, CancellationToken stop)
     {
-        // An ack must not wait for another group. If it has a record there, its lease has ended.
+        // An ack first skips the groups in which its queue was before a split, so that it does not wait for them. If it was recorded there,
+        // its lease has ended, and the reply LeaseLost starts the full search.
         var searchesFormerGroups = !IsSettlement(given);
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {

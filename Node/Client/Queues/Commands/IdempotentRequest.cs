@@ -16,7 +16,7 @@ namespace Wetware.Client;
 /// <param name="findGroups">Returns the groups in which an earlier attempt can have written the record; null for only the first.</param>
 internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key, Func<Task<IEnumerable<GroupId>>>? findGroups)
 {
-    /// <summary>The recorded reply with its note; null if there is none.</summary>
+    /// <summary>Looks up the reply and the note that an earlier attempt has recorded under the key; null if there is none.</summary>
     public async Task<QueueReply?> RecallAsync(CancellationToken stop)
     {
         foreach (var group in findGroups is null ? [GroupInfo.First] : await findGroups().ConfigureAwait(false))
@@ -34,7 +34,8 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
     /// <returns>The record; or a reply without a note, if the command has failed or has no room for it.</returns>
     public async Task<QueueReply> ExecuteAsync(QueueCommand command, byte[] note, CancellationToken stop)
     {
-        // If this attempt has seen the effect of a simultaneous one, it may have chosen a command in another group.
+        // A concurrent attempt may have finished first. Having seen its effect, this attempt may have chosen a command for another group,
+        // where the record is not. So all groups are searched first.
         if (await RecallAsync(stop).ConfigureAwait(false) is { } earlier)
         {
             return earlier;
@@ -69,10 +70,13 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
         return reply.IsReplayed ? reply : reply with { Note = note };
     }
 
-    /// <summary>Another record of this request, in the first group.</summary>
+    /// <summary>Returns a request for one named part of this one, with a derived key and its own record in the first group.</summary>
     public IdempotentRequest Part(string name) => new(commands, Derive(key, name), findGroups: null);
 
-    /// <summary>Gives each of a series of commands a key, so that every attempt gets the same replies. A repeat must be harmless.</summary>
+    /// <summary>
+    /// Returns a sender that gives the n-th command a key derived from n, so that every attempt of the request gets the same replies. The
+    /// commands must be safe to repeat, because a group below the required level takes them without a key.
+    /// </summary>
     public IQueueCommands Steps(string name) => new KeyedSteps(commands, Derive(key, name));
 
     private static Idempotency Derive(Idempotency parent, string name) =>
@@ -95,13 +99,13 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
             var step = Derive(series, $"{_count++}");
             try
             {
-                // A node refuses the command itself once its queue is deleted.
+                // The record is looked up first, because a node refuses the command itself once its queue is deleted.
                 return await RecallAsync(commands, step, command.Queue, cancellationToken).ConfigureAwait(false)
                     ?? await commands.ExecuteAsync(command with { Idempotency = step }, cancellationToken).ConfigureAwait(false);
             }
             catch (WetwareException failure) when (failure.Reason == FailureReason.Unsupported)
             {
-                // The level has not reached its placement group yet.
+                // The placement group is not yet at the cluster level that idempotency keys need, so the command is sent without one.
                 return await commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
             }
         }

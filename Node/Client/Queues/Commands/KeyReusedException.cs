@@ -7,6 +7,8 @@ namespace Wetware.Client;
 internal sealed class KeyReusedException(QueueId place)
     : WetwareException(FailureReason.Conflict, "the idempotency key was used for another request")
 {
-    /// <summary>The placement group of the command, and the queue in whose former groups the record can be too.</summary>
+    /// <summary>
+    /// Where to look for the record of the other request: in the group of this queue, and in the groups from which the queue has moved.
+    /// </summary>
     public QueueId Place => place;
 }

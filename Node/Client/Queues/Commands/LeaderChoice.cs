@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Client;
 
 /// <summary>
-/// Decides whether the commands of a group take a connection to its leader, or the session's node. Safe for concurrent use. Invariant: all
-/// commands in flight take one way, unless that has failed.
+/// Decides whether the commands of a group go directly to its leader, or through the node of the session. Safe for concurrent use.
+/// Invariant: all commands in flight take the same route, unless that route has failed.
 /// </summary>
 /// <remarks>
 /// Node 2 is forwarding batch A to the leader when the connection to the leader opens. If batch B took that at once, it could arrive before
@@ -13,8 +13,8 @@ namespace Wetware.Client;
 internal sealed class LeaderChoice
 {
     /// <summary>
-    /// Forwarded commands within a second that are worth another connection. The few commands of many light clients cost the leader less if
-    /// followers forward them together.
+    /// A direct connection to the leader is opened once this many commands were forwarded within a second. For many clients with few
+    /// commands each, it is cheaper if followers forward them in batches.
     /// </summary>
     private const int ForwardedMin = 64;
 
@@ -27,10 +27,10 @@ internal sealed class LeaderChoice
     private int _forwarded;
     private long _windowStart;
 
-    /// <summary>Whether the way changes once the commands in flight have ended.</summary>
+    /// <summary>Whether the route will change once the commands in flight have ended.</summary>
     public bool IsChanging => Usable(_wanted) != Usable(_current);
 
-    /// <summary>Counts a command until <see cref="End"/>.</summary>
+    /// <summary>Chooses the route of a command, which counts as in flight until <see cref="End"/>.</summary>
     /// <param name="links">The links of the session's node; null if it can have none.</param>
     /// <returns>The link for it; null for the session's node.</returns>
     public LeaderLink? Begin(LeaderLinks? links)
@@ -50,7 +50,7 @@ internal sealed class LeaderChoice
         }
     }
 
-    /// <summary>Takes the hint of an answer.</summary>
+    /// <summary>Updates the wanted route from an answer, which names the leader if the command was forwarded.</summary>
     /// <param name="home">The session's node.</param>
     /// <param name="from">The link that has answered; null for that node.</param>
     /// <param name="leader">The peer id of the node to which the command was forwarded; empty if it was not.</param>
@@ -67,7 +67,7 @@ internal sealed class LeaderChoice
         }
         else if (from is not null)
         {
-            // The leadership has moved. The session's node knows where.
+            // The former leader has forwarded the command. Commands return to the node of the session, whose answers name the new leader.
             _wanted = null;
         }
         else if (IsBusy() && PeerId.TryFromBytes(leader, out var peer))
@@ -78,7 +78,9 @@ internal sealed class LeaderChoice
 
     private static LeaderLink? Usable(LeaderLink? link) => link is { IsOpen: true } ? link : null;
 
-    /// <summary>Counts a forwarded command. Returns true for each <see cref="ForwardedMin"/> that come within the window.</summary>
+    /// <summary>
+    /// Counts a forwarded command. Returns true at every <see cref="ForwardedMin"/>-th one, if that many came within a second.
+    /// </summary>
     private bool IsBusy()
     {
         lock (_gate)

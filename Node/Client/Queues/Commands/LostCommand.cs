@@ -4,7 +4,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Client;
 
-/// <summary>What is known of a command whose node was lost.</summary>
+/// <summary>Determines the outcome of a command whose connection to its node was lost.</summary>
 internal static class LostCommand
 {
     /// <summary>Waits for the next node, to which the command can be sent again.</summary>

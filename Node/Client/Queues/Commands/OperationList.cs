@@ -4,15 +4,17 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Room for the operations of a transaction that has several, and for their outcomes. Large ones have a pool of their own, so that single
-/// commands do not all grow to their size.
+/// The operations of a transaction that has several, and their outcomes. Long lists have a pool of their own, so that the pooled commands
+/// do not all grow to the size of the largest batch.
 /// </summary>
 internal sealed class OperationList
 {
-    /// <summary>Operations for which an unused command keeps room. Most have one, and few are batches.</summary>
+    /// <summary>A list for up to this many operations stays with its pooled command. Longer ones are rented.</summary>
     public const int FewMax = 8;
 
-    /// <summary>Each can take a megabyte, so threads keep none of their own.</summary>
+    /// <summary>
+    /// The most idle lists that are kept. Each can take a megabyte, so there is one shared pool, not one for each thread.
+    /// </summary>
     private const int KeptMax = 16;
 
     private static readonly ConcurrentQueue<OperationList> s_idle = new();

@@ -16,7 +16,9 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
     /// <summary>The activity of the caller while the command waits for a batch.</summary>
     public Activity? Trace { get; set; }
 
-    /// <summary>The cluster level for which it is encoded; 0 for any.</summary>
+    /// <summary>
+    /// The cluster level whose encodings the command may use; 0 if the level is unknown, so that only those of every level are used.
+    /// </summary>
     public int Level { get; set; }
 
     /// <summary>Memory for the reply of an attempt.</summary>

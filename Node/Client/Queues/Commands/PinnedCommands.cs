@@ -11,8 +11,9 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// The commands and queries of the queue machine in one incarnation of the cluster, with its command sessions and the moves of its queues.
-/// After that incarnation, each fails with an <see cref="IncarnationException"/>, or an unknown outcome. Safe for concurrent use.
+/// Sends commands and queries to the queues of one incarnation of a cluster, and owns the command sessions for it. Once the session reaches
+/// another incarnation, such as a restored cluster, each call fails with an <see cref="IncarnationException"/> or an unknown outcome. Safe
+/// for concurrent use.
 /// </summary>
 internal sealed class PinnedCommands : IQueueCommands
 {
@@ -42,7 +43,9 @@ internal sealed class PinnedCommands : IQueueCommands
         return command.Kind == CommandKind.Lease ? LeaseAsync(command, cancellationToken) : SendAsync(command, cancellationToken);
     }
 
-    /// <summary>Carries out a command for one queue or for keys, which then has its reply. It allocates only after a move.</summary>
+    /// <summary>
+    /// Executes a command for one queue or for keys, and stores the reply in the command. Allocates only if the queue has moved.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken)
     {
@@ -51,12 +54,15 @@ internal sealed class PinnedCommands : IQueueCommands
     }
 
     /// <summary>
-    /// The first half of that. Publishes, acks and puts call both halves themselves, so that each has only one async method in flight.
+    /// Sends a command to its group once; <see cref="FollowAsync"/> must follow. Publishes, acks and puts call these two methods directly,
+    /// which saves them one async state machine.
     /// </summary>
     public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken) =>
         SenderOf(command.Group).ExecuteAsync(command, cancellationToken);
 
-    /// <summary>The second half: submits a command to another group if it had no effect because a split has moved its queue.</summary>
+    /// <summary>
+    /// Follows <see cref="SubmitAsync"/>: if a split has moved the queue, so that the command had no effect, sends it to the new group.
+    /// </summary>
     public ValueTask<QueueStatus> FollowAsync(PooledCommand command, QueueStatus status, CancellationToken cancellationToken) =>
         MayHaveMoved(status) ? new(ResubmitAsync(command, status, cancellationToken)) : new(status);
 
@@ -77,11 +83,13 @@ internal sealed class PinnedCommands : IQueueCommands
             : reply;
     }
 
-    /// <summary>Opens a command session whose places the caller manages.</summary>
+    /// <summary>Opens a command session for a caller that numbers its commands itself.</summary>
     public async Task<ulong> OpenSessionAsync(GroupId group, ulong secret, CancellationToken cancellationToken) =>
         (await SenderOf(group).SendAloneAsync(PooledCommand.OpenSession(secret), cancellationToken).ConfigureAwait(false)).Session;
 
-    /// <summary>Like <see cref="TrySendAsync"/>, for a lease at a given place. Whoever repeats that gets the same messages.</summary>
+    /// <summary>
+    /// Like <see cref="TrySendAsync"/>, for a lease with a given session and number. Any client that repeats these gets the same messages.
+    /// </summary>
     public async Task<QueueReply?> TryLeaseAtAsync(QueueCommand lease, CommandPlace place, long since, CancellationToken cancellationToken)
     {
         var reply = await SenderOf(lease.Group).SendAloneAsync(PooledCommand.At(lease, place), cancellationToken).ConfigureAwait(false);
@@ -222,11 +230,11 @@ internal sealed class PinnedCommands : IQueueCommands
         await TryDescribeAsync(name, cancellationToken).ConfigureAwait(false)
         ?? throw QueueFailures.Explain(QueueStatus.QueueUnknown, name);
 
-    /// <summary>The same, with null if there is no such queue.</summary>
+    /// <summary>Finds a queue by its name, in any placement group; null if there is no such queue.</summary>
     public async Task<QueueInfo?> TryDescribeAsync(string name, CancellationToken cancellationToken)
     {
         var answer = await QueryAsync(QueueQuery.Find(name), cancellationToken).ConfigureAwait(false);
-        // A split can move the queue between two questions.
+        // A split can move the queue between locating it and asking its group, so both are repeated until the group stays the same.
         var asked = GroupInfo.First;
         while (
             answer.Status == QueueStatus.QueueUnknown
@@ -248,7 +256,9 @@ internal sealed class PinnedCommands : IQueueCommands
         return answer.Queue ?? throw new WetwareException($"the node's answer about queue '{name}' is incomplete");
     }
 
-    /// <summary>Adds the group to the numbers of queues. A machine does not know its group.</summary>
+    /// <summary>
+    /// Adds the placement group to the ids of the queues in an answer. The state machine does not know which group it is in.
+    /// </summary>
     private static QueueAnswer In(GroupId group, QueueAnswer answer)
     {
         return group == GroupInfo.First

@@ -149,7 +149,9 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         _count = 1;
     }
 
-    /// <summary>A new command with the same operations for another queue. This one stays as it is, because an attempt may still use it.</summary>
+    /// <summary>
+    /// Returns a new command with the same operations for another queue. This one is not changed, because an attempt may still use it.
+    /// </summary>
     public PooledCommand CopyFor(QueueId queue)
     {
         var copy = Transact(Operations.Length, _isStable);
@@ -161,7 +163,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         return copy;
     }
 
-    /// <summary>The queues that it names.</summary>
+    /// <summary>The queues that the command refers to.</summary>
     public QueueId[] ListQueues() =>
         _given is null
             ? [.. Operations.ToArray().Select(static one => one.Queue)]
@@ -274,7 +276,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         return Status;
     }
 
-    /// <summary>Takes its part of the reply to a batch that has succeeded.</summary>
+    /// <summary>Copies this command's outcomes from the reply to the batch in which it was sent. The batch must have succeeded.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="first">The position of this command's first operation there.</param>
     public void ReadReply(PooledCommand batch, int first)
@@ -347,14 +349,18 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         /// <summary>A caller has rented it, and no reply has arrived.</summary>
         Unanswered,
 
-        /// <summary>The last reply has refused the command. It can be sent again, for example to the group to which its queue has moved.</summary>
+        /// <summary>
+        /// The last reply has refused the command. It can be sent again, for example to the group to which its queue has moved.
+        /// </summary>
         Rejected,
 
         /// <summary>The last reply has an outcome for each operation.</summary>
         Succeeded,
     }
 
-    /// <summary>Whether the command has used the compact encoding of cluster level 8, which joins similar operations to runs and ranges.</summary>
+    /// <summary>
+    /// Whether the command has used the compact encoding of cluster level 8, which joins similar operations to runs and ranges.
+    /// </summary>
     private enum Runs : byte
     {
         /// <summary>No attempt has used it.</summary>

@@ -37,7 +37,8 @@ internal sealed class QueueCalls(PinnedSession source)
                 var queue = services.Queue;
                 var asking = LocalOf(queue)?.QueryAsync(group, isStale, query, answer, cancellationToken)
                     ?? CallAsync(queue, group, isStale, query, answer, cancellationToken);
-                // A node in this process ends a query only with its answer, which can wait for a quorum. The caller need not.
+                // A node in this process does not cancel a query, which may be waiting for a quorum. So the caller's token ends the wait
+                // here.
                 return await asking.WaitAsync(cancellationToken).ConfigureAwait(false);
             }
             catch (WetwareException failure) when (cancellationToken.IsCancellationRequested)

@@ -57,7 +57,10 @@ internal static class QueueFailures
         };
     }
 
-    /// <summary>The delay of a message, or its time in Unix milliseconds. The local clock only decides about a refusal.</summary>
+    /// <summary>
+    /// Returns the delay of a message, or its scheduled time in Unix milliseconds. The local clock is used only to refuse a time that is
+    /// too far away.
+    /// </summary>
     /// <exception cref="WetwareException">The message cannot wait so long.</exception>
     private static ulong DelayOf(MessageQueue queue, in PublishOptions options)
     {
@@ -77,11 +80,11 @@ internal static class QueueFailures
             : delay;
     }
 
-    /// <summary>The number of a group, from the hash of its name; 0 for none.</summary>
+    /// <summary>Returns the number that stands for a message group in commands: a hash of its name, or 0 for no group.</summary>
     public static ulong NumberOf(string? group) =>
         group is null ? 0 : Math.Max(1, BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(group))));
 
-    /// <summary>Converts a time that can be long to milliseconds.</summary>
+    /// <summary>Converts a delay or a time to live to milliseconds, rounding up.</summary>
     /// <exception cref="WetwareException">It exceeds the limit.</exception>
     public static ulong LongMilliseconds(TimeSpan time, string what)
     {
@@ -105,7 +108,7 @@ internal static class QueueFailures
         }
     }
 
-    /// <summary>Converts a visibility to milliseconds.</summary>
+    /// <summary>Converts the visibility timeout of a lease to milliseconds, rounding up.</summary>
     /// <exception cref="WetwareException">It exceeds the limit.</exception>
     public static uint Milliseconds(TimeSpan time, string what)
     {
@@ -124,7 +127,10 @@ internal static class QueueFailures
         }
     }
 
-    /// <summary>Below cluster level 5, the machine leaves out a message that a transaction requires.</summary>
+    /// <summary>
+    /// The failure of a transaction below cluster level 5, where a queue at its limit of accepted messages skips a message while the other
+    /// operations take effect.
+    /// </summary>
     public static WetwareException LeftOut(string queue) =>
         new(
             FailureReason.Failed,

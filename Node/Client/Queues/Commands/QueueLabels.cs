@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Wetware.Client;
 
 /// <summary>
-/// The values of <c>messaging.destination.name</c> in metrics. Each value makes series of its own, so only the first queues get their
-/// names. The partitions of a queue share its name. Safe for concurrent use.
+/// Chooses the value of the metric tag <c>messaging.destination.name</c>. Each value creates time series of its own, so only the first
+/// queues get their real names. The partitions of a queue share its name. Safe for concurrent use.
 /// </summary>
 internal sealed class QueueLabels
 {

@@ -7,12 +7,14 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// Follows the queues that splits take to other placement groups. A command goes to the next group only after the former one has refused
-/// it, so it still counts once. Safe for concurrent use.
+/// Tracks the queues that splits have moved to other placement groups. A command goes to the new group only after the old one has refused
+/// it, so it still takes effect once. Safe for concurrent use.
 /// </summary>
 internal sealed class QueueMoves(ISessionSource source)
 {
-    /// <summary>Pauses after which the former group is asked again, because a recovery can cancel a split.</summary>
+    /// <summary>
+    /// While a queue is moving, the command is sent to its old group again after this many pauses, because a recovery can cancel the split.
+    /// </summary>
     private const int PausesMax = 20;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
@@ -20,16 +22,19 @@ internal sealed class QueueMoves(ISessionSource source)
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<GroupId, Task> _asking = new();
 
-    /// <summary>Replaced as a whole, so that the queues of a transaction move together.</summary>
+    /// <summary>
+    /// For each moved queue, the group that it went to. Replaced as a whole, so that all queues of a transaction are looked up in the same
+    /// version.
+    /// </summary>
     private volatile Dictionary<QueueId, GroupId> _next = [];
 
     /// <summary>Where a queue is, as far as this client knows.</summary>
     public QueueId Follow(QueueId queue) => Follow(_next, queue);
 
-    /// <summary>Returns the same command if none of its queues has moved.</summary>
+    /// <summary>Directs a command to the groups to which its queues have moved. Returns the same object if none has.</summary>
     public QueueCommand Follow(QueueCommand command) => _next is { Count: > 0 } next ? Follow(next, command) : command;
 
-    /// <summary>Looks for queues that were not in their groups.</summary>
+    /// <summary>Asks the cluster where queues have gone, after a group has answered that they are moving or unknown.</summary>
     /// <param name="status">The answer to a request.</param>
     /// <param name="queues">The queues of the request.</param>
     /// <param name="since">The time of its first attempt.</param>
@@ -46,7 +51,8 @@ internal sealed class QueueMoves(ISessionSource source)
             Timeout = source.OutageMax,
             HasJitter = false,
         };
-        // Callers share a question. The first one may have started before the move.
+        // Concurrent callers share one request for the moves of a group. The first may have been sent before the move, so there are at
+        // least two rounds before a queue counts as unknown.
         for (var (round, isLast) = (0, false); !isLast && !queues.Any(_next.ContainsKey); round++)
         {
             if (status == QueueStatus.QueueMoving && !await retry.TryAgainAsync(cancellationToken).ConfigureAwait(false))
@@ -61,7 +67,10 @@ internal sealed class QueueMoves(ISessionSource source)
         return status == QueueStatus.QueueMoving || queues.Any(_next.ContainsKey);
     }
 
-    /// <summary>Looks for the leases of a transaction that seem to be in several groups. Some may be from before a split.</summary>
+    /// <summary>
+    /// Routes a transaction whose leases seem to be in several groups. A lease from before a split still names the old group, so the moves
+    /// of its queue are looked up.
+    /// </summary>
     /// <param name="command">The transaction, as its caller has made it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="WetwareException">A split has separated them.</exception>
@@ -88,7 +97,7 @@ internal sealed class QueueMoves(ISessionSource source)
         return followed;
     }
 
-    /// <summary>Whether a queue is in a group, or has come from there.</summary>
+    /// <summary>Whether a queue is in the given group, or was there before splits moved it.</summary>
     public async Task<bool> WasInAsync(GroupId group, QueueId queue, CancellationToken cancellationToken)
     {
         var former = Follow(queue with { Group = group });

@@ -15,8 +15,8 @@ namespace Wetware.Client;
 internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
 {
     /// <summary>
-    /// How long a leader has for its answer. The session's node learns of a frozen leader, and the client does not. A command that is only
-    /// slow is sent twice, and counts once.
+    /// How long a command waits for an answer over a direct connection to the leader. Then it is sent through the node of the session,
+    /// which notices a frozen leader sooner than a client. If the leader was only slow, its command session removes the duplicate.
     /// </summary>
     private static readonly TimeSpan s_leaderPatience = TimeSpan.FromSeconds(0.5);
 
@@ -82,7 +82,7 @@ internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
                 && release.LevelMax < ClusterLevel.Max
             )
         {
-            // An older node cannot tell a newer command from an invalid one.
+            // An older node reports a command that it does not know as invalid. So the message names both releases.
             throw RpcException.From(
                 new WetwareException(
                     refusal.Reason,
@@ -97,7 +97,8 @@ internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
             _choice.End();
         }
 
-        // The session's node may grant what the leader does not, because each can have a policy of its own.
+        // Whether the direct connection is at fault, so that the node of the session should be tried. That includes a denial, because each
+        // node can have its own policy.
         static bool IsOfLink(Exception failure) =>
             failure is RpcException { Type: RpcErrorType.Disconnected } or RpcException { Reason: FailureReason.Denied };
     }

@@ -28,7 +28,7 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
 
     public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
-        // This only reads a record, so it needs no command session, which would cost a commit.
+        // A lookup of an idempotency key changes nothing. It needs no command session, and opening one would cost a commit.
         var isRecall = command is { Kind: CommandKind.Tick, Idempotency: not null };
         var pending = isRecall ? PooledCommand.At(command, default) : PooledCommand.Of(command);
         await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);

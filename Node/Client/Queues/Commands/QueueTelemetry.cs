@@ -21,7 +21,9 @@ internal sealed class QueueTelemetry
     private readonly ConcurrentDictionary<QueueId, string> _names = new();
     private readonly QueueLabels _publisherLabels = new();
 
-    /// <summary>Apart from those of publishes, so that a publisher to many queues still names the ones that it consumes.</summary>
+    /// <summary>
+    /// The metric labels of consumed queues. They have their own limit, so that publishing to many queues does not use up the names.
+    /// </summary>
     public QueueLabels ConsumerLabels { get; } = new();
 
     private static Histogram<double> Duration { get; } =

@@ -6,12 +6,15 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Identifies a request by what its caller has asked for, whatever the entry. Clients of all releases must compute the same.</summary>
+/// <summary>
+/// Hashes the content of a request, so that an idempotency key that is reused for another request is noticed. The hash must be the same for
+/// every API and in every release.
+/// </summary>
 internal sealed class RequestHash : IDisposable
 {
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
-    /// <summary>The key for a request that consists of some texts.</summary>
+    /// <summary>Returns the hashes of an idempotency key and of a request that consists of some texts.</summary>
     /// <inheritdoc cref="OfKey" path="/exception"/>
     public static Idempotency Of(string key, params ReadOnlySpan<string> parts)
     {

@@ -7,14 +7,15 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Joins small transactions to one. If that one is refused, it had no effect, and each is sent alone. Safe for concurrent use.
+/// Joins small transactions into one. If the joined transaction is refused, it had no effect, and each part is sent alone. Safe for
+/// concurrent use.
 /// </summary>
 /// <param name="sender">Sends the commands.</param>
 /// <param name="allInFlight">The batches in flight for all placement groups of the client.</param>
 internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allInFlight)
     : CommandBatcher<PooledCommand, QueueStatus>(allInFlight)
 {
-    /// <summary>Operations of a batch: the machine carries them out in a fraction of a millisecond.</summary>
+    /// <summary>The most operations in a batch. The state machine applies that many in a fraction of a millisecond.</summary>
     private const int OperationsMax = 512;
 
     /// <summary>Bytes of payloads in a batch. A larger transaction is sent alone.</summary>
@@ -28,12 +29,15 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
 
     protected override bool CouldOvertake => !sender.KeepsOrder;
 
-    /// <summary>Puts need a batcher of their own: a split leaves a queue behind if it was in a transaction with a key.</summary>
+    /// <summary>
+    /// Whether a command is a single put. Puts are not batched with messages, because a split does not move a queue that has shared a
+    /// transaction with a key.
+    /// </summary>
     public static bool IsPut(PooledCommand command) => command.Operations is [{ Kind: OperationKind.Put }];
 
     /// <summary>
-    /// A compare-and-swap of an existing key. These have a batcher too, so that their conflicts delay no put. The conditional creation of
-    /// a key goes alone, because locks are ordered by its revision.
+    /// Whether a command is a compare-and-swap of an existing key. These have their own batcher, so that their conflicts delay no put. The
+    /// conditional creation of a key is never batched: locks are ordered by its revision, which a batch would share.
     /// </summary>
     public static bool IsUpdate(PooledCommand command) =>
         command.Operations
@@ -96,7 +100,11 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
 
     private Task SendEachAsync(List<PooledCommand> batch) => Task.WhenAll(batch.ConvertAll(command => SendAloneAsync(command).AsTask()));
 
-    /// <summary>Conditions apply to the state before a transaction, so two updates of one key would both succeed in it.</summary>
+    /// <summary>Whether a batch has two updates of the same key.</summary>
+    /// <remarks>
+    /// All conditions of a transaction are checked against the state before it. If A and B both expect revision 5 of a key, both would
+    /// succeed in one transaction, although only one may.
+    /// </remarks>
     private static bool HasRivals(List<PooledCommand> batch)
     {
         if (!IsUpdate(batch[0]))
@@ -117,7 +125,9 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         return false;
     }
 
-    /// <summary>Two values of one key need two revisions.</summary>
+    /// <summary>
+    /// Whether a batch already writes the key of a put. Two values of one key need two revisions, and so two transactions.
+    /// </summary>
     private static bool HasKeyOf(ReadOnlySpan<PooledCommand> batch, PooledCommand put)
     {
         var key = KeyOf(put);

@@ -5,8 +5,8 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// A caller that passes rights on to a detached program. The program logs in as its owner, which applies the policy. What else bounds the
-/// caller must become a part of the grants.
+/// A caller that passes rights on to a detached program. The program runs with the account of its owner, so the policy limits it anyway.
+/// Any further restriction of the caller's session must be stored in the program's grants.
 /// </summary>
 /// <param name="Rights">The caller's session.</param>
 /// <param name="Services">The only services of a caller that is itself a program; null for a client.</param>
@@ -42,7 +42,9 @@ internal sealed record Delegator(SessionRights Rights, IReadOnlyList<string>? Se
         }
     }
 
-    /// <summary>Returns the grants to store. A whole service becomes the caller's part of it.</summary>
+    /// <summary>
+    /// Returns the grants to store for a program. A grant of a whole service is narrowed to what the caller's session has of that service.
+    /// </summary>
     /// <param name="grants">What the caller asks for.</param>
     /// <param name="known">The services of the node.</param>
     /// <exception cref="WetwareException">A grant is invalid, or exceeds the caller's.</exception>
@@ -81,7 +83,8 @@ internal sealed record Delegator(SessionRights Rights, IReadOnlyList<string>? Se
             return limits is null ? Part.Describe([service]) : [text];
         }
 
-        // To name a private address is more than 'http' as a whole.
+        // HTTP patterns must match exactly. A grant that names a private address allows more than 'http' as a whole, which excludes such
+        // addresses.
         var isWithin = names
             .Describe()
             .Select(static line => line.Split('=', 2))

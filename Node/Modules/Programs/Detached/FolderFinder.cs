@@ -37,7 +37,9 @@ internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
         return [.. found.SelectMany(static some => some)];
     }
 
-    /// <summary>The folders of some programs on one node. If it does not answer, those that it should have.</summary>
+    /// <summary>
+    /// The private folders of some programs on one node. If the node does not answer, returns those that it probably has.
+    /// </summary>
     public async Task<List<Found>> FindAsync(List<StoredProgram> programs, ProgramSurvey survey, PeerId peer, CancellationToken stop)
     {
         if (await AskAsync(peer, stop).ConfigureAwait(false) is { } all)
@@ -45,7 +47,7 @@ internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
             return all.FindAll(folder => programs.Exists(program => program.Id == folder.Program));
         }
 
-        // The labels of a node that is down are forgotten, so any query may have selected it.
+        // The labels of a node that is down are unknown. So any program that runs on all nodes of a query may have a folder there.
         var isDown = !node.RoutingTable.TryGet(peer, out _);
         return
         [
@@ -58,7 +60,7 @@ internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
         ];
     }
 
-    /// <summary>All folders of a node; null if it does not answer, or lacks the module or the call.</summary>
+    /// <summary>All private folders on a node; null if it does not answer, has no programs module, or is too old for this call.</summary>
     public async Task<List<Found>?> AskAsync(PeerId peer, CancellationToken stop)
     {
         if (peer == node.Peer)
@@ -86,6 +88,7 @@ internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
         }
     }
 
+    /// <summary>A private folder on a node.</summary>
     /// <param name="Program">The id of its program.</param>
     /// <param name="Node">Its node.</param>
     /// <param name="HasFiles">Null if the node does not say.</param>

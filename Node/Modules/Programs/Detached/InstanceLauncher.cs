@@ -11,7 +11,9 @@ using Wetware.Wasm.Wasi;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>Starts the process of an instance with the current rights of its owner, and gives it its anchor and its name. Safe for concurrent use.</summary>
+/// <summary>
+/// Starts the process of an instance with the current rights of its owner, and gives it its anchor and its name. Safe for concurrent use.
+/// </summary>
 internal sealed class InstanceLauncher(
     ModuleContext node,
     ProcessTable table,
@@ -95,7 +97,9 @@ internal sealed class InstanceLauncher(
             )
             : Task.CompletedTask;
 
-    /// <summary>The anchor of the previous run is emptied a moment after its end.</summary>
+    /// <summary>
+    /// Waits up to a second for the anchor to be empty, because the previous run's value is removed only a moment after that run ends.
+    /// </summary>
     private static async Task RequireEmptyAsync(AnchorClient anchors, string path, CancellationToken stop)
     {
         var retry = new Retry(Limits.BackoffMin) { Timeout = TimeSpan.FromSeconds(1) };
@@ -115,7 +119,8 @@ internal sealed class InstanceLauncher(
 
     private Run Start(StoredProgram program, SessionRights owner, ProcessSpec process)
     {
-        // A service that the owner has lost is left out. No grants must not become a session, which would have all rights.
+        // Grants of services that the owner has lost are left out. If none remains, the program gets no session, because an empty list of
+        // grants would mean all rights.
         string[] grants = [.. program.Spec.Grants.Where(text => text == GrantText.All || owner.Includes(text.Split('.', '=')[0]))];
         var rights = owner.Restrict(grants);
         var session = grants.Length > 0 ? node.Accounts.OpenSession(rights) : null;

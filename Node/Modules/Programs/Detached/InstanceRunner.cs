@@ -8,7 +8,7 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>Keeps one instance running on this node, for one specification and one hold of its lock.</summary>
+/// <summary>Keeps one instance of a detached program running on this node, until its specification changes or its lock is lost.</summary>
 internal sealed class InstanceRunner(
     Slot slot,
     ModuleContext node,
@@ -66,7 +66,10 @@ internal sealed class InstanceRunner(
         }
     }
 
-    /// <summary>Stores the state if the replica has another. The next round repeats a write that fails.</summary>
+    /// <summary>
+    /// Writes the state of the instance to the cluster if the stored one differs. If the write fails, the supervisor's next round repeats
+    /// it.
+    /// </summary>
     public void Report(ProgramSurvey survey, CancellationToken stop)
     {
         var (stored, revision) = survey.ReportOf(slot);
@@ -81,7 +84,7 @@ internal sealed class InstanceRunner(
 
     private async Task RepeatAsync(CancellationToken stop)
     {
-        // Another node may have what this one lacks.
+        // An instance with a lock gives up after some failed starts, because another node may have what this one lacks.
         for (var blocked = 0; _lock is null || blocked < Limits.FailuresMax; )
         {
             try
@@ -164,7 +167,7 @@ internal sealed class InstanceRunner(
 
             _state = _state with { Failures = 0, HasFailed = false };
 
-            // The name is lost if the node is cut off for long.
+            // The name is registered again, because it expires if the node is cut off for long.
             naming = naming.IsCompleted ? TryAsync(launcher.NameAsync(slot, run, _lock)) : naming;
         }
     }
@@ -181,7 +184,7 @@ internal sealed class InstanceRunner(
 
     private void Enter(ProgramInstance state)
     {
-        // With the precision of the stored state, to which it is compared.
+        // The time is rounded to milliseconds, like the stored one. Otherwise, the two states would never be equal.
         _state = state with { Since = DateTimeOffset.FromUnixTimeMilliseconds(node.Time.GetUtcNow().ToUnixTimeMilliseconds()) };
         changed();
     }

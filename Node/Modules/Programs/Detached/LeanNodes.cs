@@ -7,10 +7,13 @@ using Wetware.Membership.Routing;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>The nodes without the programs module. Their records do not say so, so each run of a node is asked. Safe for concurrent use.</summary>
+/// <summary>
+/// Finds out which nodes lack the programs module. Gossip does not say, so each node is asked once after each of its starts. Safe for
+/// concurrent use.
+/// </summary>
 internal sealed class LeanNodes(IHosts hosts, TimeProvider time)
 {
-    /// <summary>False also while the question is open.</summary>
+    /// <summary>Whether each run of a node lacks the module. Also false while its answer is outstanding.</summary>
     private readonly ConcurrentDictionary<(PeerId Peer, ServerId Server), bool> _isLean = new();
 
     public HashSet<PeerId> Among(RoutingSnapshot nodes)
@@ -31,7 +34,7 @@ internal sealed class LeanNodes(IHosts hosts, TimeProvider time)
         return lean;
     }
 
-    /// <summary>Asks those of some nodes that are unknown, in the background.</summary>
+    /// <summary>Asks the given nodes in the background, except those that were asked before.</summary>
     public void Ask(IEnumerable<PeerId> peers, RoutingSnapshot nodes, CancellationToken stop)
     {
         foreach (var peer in peers)

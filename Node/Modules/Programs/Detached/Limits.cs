@@ -3,7 +3,9 @@ namespace Wetware.Host.Services.Detached;
 /// <summary>The limits of detached programs.</summary>
 internal static class Limits
 {
-    /// <summary>Instances in the cluster, because each node reads the state of all in each round. Further programs are refused.</summary>
+    /// <summary>
+    /// The most instances in a cluster. Each node reads the state of all of them in each round. Further programs are refused.
+    /// </summary>
     public const int InstancesMax = 1_024;
 
     /// <summary>Bytes of a name, so that it fits the registry with the suffix of an instance. Longer ones are refused.</summary>
@@ -15,13 +17,15 @@ internal static class Limits
     /// <summary>Bytes of an instance's output that its node keeps. Older ones are dropped.</summary>
     public const int OutputBytesMax = 64 << 10;
 
-    /// <summary>Nodes that hold a module.</summary>
+    /// <summary>The number of nodes that store a copy of a program's module.</summary>
     public const int ModuleReplicas = 3;
 
-    /// <summary>Short runs or failed starts in a row that are a health condition.</summary>
+    /// <summary>After this many short runs or failed starts in a row, the program gets a health condition.</summary>
     public const int FailuresMax = 3;
 
-    /// <summary>Programs with a condition of their own, because each status report has all conditions. 'ww program ls' shows the others.</summary>
+    /// <summary>
+    /// The most health conditions about programs, because each status report carries all of them. 'ww program ls' shows the other programs.
+    /// </summary>
     public const int ConditionsMax = 16;
 
     /// <summary>The delay after the first failure. It doubles with each further one.</summary>
@@ -36,12 +40,14 @@ internal static class Limits
     /// <summary>A run of this length ends the backoff.</summary>
     public static TimeSpan StableAfter => TimeSpan.FromSeconds(10);
 
-    /// <summary>An instance that is pending for longer than a restart of its node takes is a health condition.</summary>
+    /// <summary>An instance that is pending for longer gets a health condition. A restart of its node takes less.</summary>
     public static TimeSpan PendingMax => TimeSpan.FromSeconds(30);
 
-    /// <summary>The interval at which a node with detached programs reads its replica. It adds to each failover.</summary>
+    /// <summary>
+    /// The interval at which a node with detached programs reads their state from its replica. A failover can take this much longer.
+    /// </summary>
     public static TimeSpan Round => TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The interval of the work that only repairs and tidies.</summary>
+    /// <summary>The interval of background work that is not urgent, such as deleting what removed programs leave behind.</summary>
     public static TimeSpan Upkeep => TimeSpan.FromSeconds(5);
 }

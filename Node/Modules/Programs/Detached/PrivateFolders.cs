@@ -7,8 +7,8 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// The private folders on a node. Each is named <c>PROGRAM-INDEX-ACCOUNT-BYTES</c>, in hexadecimal, where the size is the largest that it was
-/// ever allowed. So the room that is reserved needs no other record. Safe for concurrent use.
+/// The private folders of detached programs on a node. Each is named <c>PROGRAM-INDEX-ACCOUNT-BYTES</c>, in hexadecimal. BYTES is the
+/// largest size limit that the folder has ever had, so the names alone say how much disk is reserved. Safe for concurrent use.
 /// </summary>
 internal sealed class PrivateFolders(string root, long bytesMax)
 {
@@ -64,7 +64,7 @@ internal sealed class PrivateFolders(string root, long bytesMax)
         }
         catch (DirectoryNotFoundException)
         {
-            // A new size has just renamed it, or its program was removed.
+            // The folder was just renamed for a new size, or deleted with its program. To assume files is the safe answer.
             return true;
         }
     }

@@ -12,10 +12,10 @@ namespace Wetware.Host.Services.Detached;
 /// <summary>Creates, changes and removes the specifications of detached programs. Safe for concurrent use.</summary>
 internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, ProgramModules modules, NameBook names, long folderBytesMax)
 {
-    // Changes through one node would only make each other start again.
+    // This node makes one change at a time. Concurrent changes would conflict, and make each other start again.
     private readonly FairSemaphore<PeerId> _writer = new(capacity: 1, holdersPerKey: 1);
 
-    /// <summary>Creates a program, or replaces a revision of it. Returns false if it has another.</summary>
+    /// <summary>Creates a program, or replaces the given revision of it. Returns false if the program has another revision.</summary>
     /// <exception cref="WetwareException">It is refused, and nothing has changed.</exception>
     public async Task<bool> PutAsync(
         Delegator caller,
@@ -126,7 +126,7 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
 
             await AdmitAsync(caller, program, old, [.. all.Where(one => one.Name != program.Name), program]).ConfigureAwait(false);
 
-            // From the pin on, the caller cannot cancel, because nothing would need that pin.
+            // These two steps ignore the caller's cancellation, which would leave a pinned module without a program.
             if (
                 await modules.PinAsync(module, CancellationToken.None).ConfigureAwait(false) is { } isPinned
                 && await store.PutAsync(program, revision, version, isPinned, CancellationToken.None).ConfigureAwait(false)

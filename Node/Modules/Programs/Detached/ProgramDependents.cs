@@ -8,7 +8,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>What the loss of a node or of rights does to the detached programs and their private folders.</summary>
+/// <summary>Assesses what the loss of a node, or a change of rights, would do to the detached programs and their private folders.</summary>
 internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders)
 {
     private readonly LeanNodes _lean = new(node.Hosts, node.Time);
@@ -58,7 +58,10 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
         return programs.Select(program => OfRights(program, change)).OfType<Effect>();
     }
 
-    /// <summary>Gives each program that names the node the other one with the fewest. Instances with a count move by themselves.</summary>
+    /// <summary>
+    /// Moves each program that is bound to the drained node to the node with the fewest such programs. Programs with a private folder stay,
+    /// and instances with a count move by themselves.
+    /// </summary>
     public async Task DrainAsync(PeerId drained, CancellationToken stop)
     {
         var store = Open(isLinear: true);
@@ -74,7 +77,8 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
             var version = await store.VersionAsync().ConfigureAwait(false);
             if (await node.Blobs.Pins.FindModuleAsync(program.Spec.Module).ConfigureAwait(false) is var (isPinned, _))
             {
-                // After a concurrent change, the program is still there, and the order is repeated.
+                // This write fails after a concurrent change. The program then stays on the drained node, and the next round of the drain
+                // moves it.
                 var moved = program with { Spec = program.Spec with { Node = target.ToString() } };
                 await store.PutAsync(moved, program.Revision, version, isPinned, stop).ConfigureAwait(false);
             }

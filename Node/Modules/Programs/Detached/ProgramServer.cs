@@ -77,7 +77,7 @@ internal sealed class ProgramServer(ModuleContext node, Lazy<DetachedPrograms> p
         }
         catch (WetwareException failure)
         {
-            // The client must not take it for the loss of this node.
+            // The failure is wrapped, so that the client does not mistake it for the loss of its own connection.
             throw new WetwareException(
                 FailureReason.NotFound,
                 $"the output is on node {NodeName.Of(peer)}, which is down or does not answer",

@@ -46,7 +46,7 @@ internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean, IHosts hos
 
     public QueueOperation Expect(string key, ulong revision) => QueueOperation.Expect(keys.Key(key), revision);
 
-    /// <summary>Holds while neither the specification nor the state of an instance has changed.</summary>
+    /// <summary>Returns the conditions that neither the specification nor the state of an instance has changed.</summary>
     public QueueOperation[] Expect(Slot slot, ulong stateRevision) =>
         [Expect(Specs + slot.Program.Name, slot.Program.Revision), Expect(slot.StateKey, stateRevision)];
 
@@ -68,7 +68,8 @@ internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean, IHosts hos
     {
         var isRemoved = await DeleteAsync(Specs + program.Name, program.Revision, stop).ConfigureAwait(false);
 
-        // A full disk refuses this write, but not the deletion. Nodes then notice that at their next upkeep.
+        // A new version tells the nodes about the removal. It is a separate write, because a full disk refuses it but allows the deletion.
+        // Nodes then notice the removal within a few seconds.
         using var limit = stop.WithTimeout(Limits.Upkeep);
         await ((Task)keys.CommitAsync([QueueOperation.Put(keys.Key(Version), default)], limit.Token)).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing

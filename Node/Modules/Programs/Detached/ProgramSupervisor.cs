@@ -23,7 +23,10 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
     private readonly ConcurrentDictionary<(ulong Program, int Index), OutputTail> _outputs = new();
     private readonly Lock _lock = new();
 
-    /// <summary>Invariant: an entry stays until its process has ended, so no two share a folder. Guarded by the lock.</summary>
+    /// <summary>
+    /// The runner of each instance, guarded by the lock. Invariant: an entry stays until its process has ended, so two processes never
+    /// share a private folder.
+    /// </summary>
     private readonly Dictionary<(string Name, int Index), Entry> _runners = [];
     private List<StoredProgram> _programs = [];
     private HashSet<ulong> _prepared = [];
@@ -154,7 +157,8 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
             }
         }
 
-        // A failover does not wait for the compiler. A start reports a failure.
+        // Modules are compiled in advance, so that a failover to this node does not wait for the compiler. Errors are ignored here, because
+        // a start reports them.
         foreach (var program in counted.Where(program => !_prepared.Contains(program.Revision)))
         {
             _ = Task.Run(

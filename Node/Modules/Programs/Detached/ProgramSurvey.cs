@@ -4,7 +4,7 @@ using Wetware.Membership.Routing;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>The nodes, the reported states and the holders of locks at one moment, and what follows from them. Immutable.</summary>
+/// <summary>The nodes, the reported states of instances, and the holders of their locks at one moment. Immutable.</summary>
 internal sealed class ProgramSurvey(
     RoutingSnapshot nodes,
     HashSet<PeerId> lean,
@@ -21,8 +21,8 @@ internal sealed class ProgramSurvey(
     public bool IsLeaving(PeerId node) => leaving.Count > 0 && leaving.Contains(NodeName.Of(node));
 
     /// <summary>
-    /// The known nodes on which a program may run. Instances with a count give up a node that is leaving, unless there is no other one, or
-    /// they would leave their private folders behind.
+    /// The known nodes on which a program may run. For a program with a count, drained and removed nodes are left out, unless there is no
+    /// other node or the program has private folders.
     /// </summary>
     public List<PeerId> NodesOf(StoredProgram program)
     {
@@ -49,16 +49,20 @@ internal sealed class ProgramSurvey(
             ? Enumerable.Range(0, program.Spec.Count).Select(index => new Slot(program, index, PeerId.None))
             : NodesOf(program).DefaultIfEmpty(program.Node).Select(node => new Slot(program, 0, node));
 
-    /// <summary>The last report, also about an earlier specification, and the revision of its key.</summary>
+    /// <summary>
+    /// The state that was last reported for an instance, even under an earlier specification, and the revision of its key.
+    /// </summary>
     public (ProgramInstance? State, ulong Revision) ReportOf(Slot slot) => states.GetValueOrDefault(slot.StateKey);
 
-    /// <summary>The last report about the current specification.</summary>
+    /// <summary>The state that was last reported for an instance; null if there is none under the current specification.</summary>
     public ProgramInstance? StateOf(Slot slot) =>
         ReportOf(slot).State is { } state && state.Revision == slot.Program.Revision ? state : null;
 
     public PeerId HolderOf(Slot slot) => holders.GetValueOrDefault(slot.LockKey);
 
-    /// <summary>The state for users. The report of a node that is gone does not count.</summary>
+    /// <summary>
+    /// The state of an instance as users see it. It is pending if the last report came from a node that is gone or has restarted.
+    /// </summary>
     public ProgramInstance Describe(Slot slot)
     {
         var state = StateOf(slot);

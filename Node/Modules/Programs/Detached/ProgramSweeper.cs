@@ -27,7 +27,7 @@ internal sealed class ProgramSweeper : IAsyncDisposable
 
     private async Task<bool> SweepAsync(CancellationToken stop)
     {
-        // The programs are read last, so that nothing of a new one looks abandoned.
+        // The programs are read last. Otherwise, the folder or state of a program created in between would look abandoned.
         var folders = _folders.List();
         var survey = await _store.SurveyAsync(_node.RoutingTable).ConfigureAwait(false);
         var programs = await _store.ListAsync().ConfigureAwait(false);
@@ -37,7 +37,8 @@ internal sealed class ProgramSweeper : IAsyncDisposable
             _folders.Delete(folder);
         }
 
-        // An instance that has finished must not run again when its node returns.
+        // The state of a finished instance is kept even while its node is away. Without it, the instance would run again when the node
+        // returns.
         var wanted = programs.SelectMany(survey.SlotsOf).Select(static slot => slot.StateKey).ToHashSet(StringComparer.Ordinal);
         var abandoned = survey
             .States.Where(one =>

@@ -25,7 +25,10 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
 
     public CancellationToken Lost => _lost.Token;
 
-    /// <summary>Reads the clock, because timers are late after a pause of the process.</summary>
+    /// <summary>
+    /// Whether this node still holds the lock. It reads the clock, because the timer behind <see cref="Lost"/> fires late after a pause of
+    /// the process.
+    /// </summary>
     public bool IsHeld => FencingToken != 0 && !_lost.IsCancellationRequested && Left > TimeSpan.Zero;
 
     private TimeSpan TimeToLive => slot.Program.Spec.LockTimeToLive;
@@ -34,7 +37,9 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
 
     public static PeerId HolderOf(KeyEntry entry) => ProgramCodec.ReadPeer(entry.Value.Span[NonceBytes..]);
 
-    /// <summary>Returns false if another node holds it, or this one has decided on an outdated replica.</summary>
+    /// <summary>
+    /// Takes the lock. Returns false if another node holds it, or if the specification or state that this node has read is outdated.
+    /// </summary>
     public async Task<bool> TryAcquireAsync(ulong stateRevision, CancellationToken stop)
     {
         if (await TryWriteAsync(store.Expect(slot, stateRevision), stop).ConfigureAwait(false))
@@ -46,7 +51,7 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
         return IsHeld;
     }
 
-    /// <summary>Releases it. If the cluster does not answer soon, it expires.</summary>
+    /// <summary>Releases the lock. If the cluster does not answer within a second, the lock is left to expire.</summary>
     public async ValueTask DisposeAsync()
     {
         await _lost.CancelAsync().ConfigureAwait(false);
@@ -58,7 +63,7 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
 
     private async Task ReleaseAsync(CancellationToken stop)
     {
-        // A renewal that was under way can overtake the deletion.
+        // A renewal that is still in flight can change the revision before the deletion arrives. Then the deletion is repeated.
         for (var isGone = false; !isGone; )
         {
             isGone =
@@ -88,7 +93,9 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
         }
     }
 
-    /// <summary>Learns the revision, which a write without an answer may have changed.</summary>
+    /// <summary>
+    /// Returns whether this object still holds the key, and reads its revision. A write that got no answer may have changed that.
+    /// </summary>
     private async Task<bool> FindOwnAsync(CancellationToken stop)
     {
         if (

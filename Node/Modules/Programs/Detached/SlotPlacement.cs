@@ -4,17 +4,20 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Decides when this node asks for a free lock. All nodes rank the candidates alike, and each waits for those before it. So instances
-/// spread without a coordinator. Only the lock makes that safe.
+/// Decides when this node asks for the free lock of an instance. All nodes rank the candidates in the same way, and a node waits longer the
+/// lower its rank is. So instances spread without a coordinator. If two nodes ask anyway, only one gets the lock.
 /// </summary>
 internal sealed class SlotPlacement(PeerId self)
 {
-    /// <summary>Later candidates wait no longer, which bounds a failover.</summary>
+    /// <summary>The most steps that a node waits, whatever its rank. This bounds the time of a failover.</summary>
     private const int RankMax = 2;
 
     private static readonly TimeSpan s_failoverStep = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Nodes learn of a new specification at different times, and an election can delay their requests.</summary>
+    /// <summary>
+    /// The wait for each rank at the first start of an instance. It is long, because nodes learn of a new specification at different times,
+    /// and an election can delay their requests.
+    /// </summary>
     private static readonly TimeSpan s_firstStep = TimeSpan.FromSeconds(5);
 
     private Dictionary<(ulong Revision, int Index), TimeSpan> _freeSince = [];
@@ -38,7 +41,8 @@ internal sealed class SlotPlacement(PeerId self)
                 var since = _freeSince[(program.Revision, slot.Index)] = before.GetValueOrDefault((program.Revision, slot.Index), now);
                 var state = survey.StateOf(slot);
 
-                // After a restart of all nodes, the one with the folder may be the last to return.
+                // After a restart of all nodes, the node with the private folder may be the last to return. So a node that has just started
+                // leaves it time.
                 var awaitsFolder =
                     program.Spec.FolderBytes > 0 && state is not null && state.Node != self && now < program.Spec.LockTimeToLive;
                 if (
@@ -54,7 +58,10 @@ internal sealed class SlotPlacement(PeerId self)
         return chosen;
     }
 
-    /// <summary>The last node comes first if it has the folder. Otherwise, it has failed or is stopping, and comes last.</summary>
+    /// <summary>
+    /// Orders the candidates for an instance. The node that ran it last comes first if it has the private folder. Otherwise, that node has
+    /// failed or is stopping, and comes last.
+    /// </summary>
     private static List<PeerId> Rank(Slot slot, ProgramSurvey survey, Dictionary<PeerId, int> loads)
     {
         var (last, revision) = survey.ReportOf(slot);

@@ -23,7 +23,7 @@ internal sealed record StoredProgram(
     long ModuleBytes
 )
 {
-    /// <summary>The environment of its names in the registry of processes.</summary>
+    /// <summary>The environment, in the registry of processes, in which the instances of detached programs are named.</summary>
     public const string NameEnvironment = "default";
 
     public ulong Revision { get; private init; }
@@ -32,7 +32,7 @@ internal sealed record StoredProgram(
 
     public Query Query { get; } = SpecRules.ParseQuery(Spec.Query);
 
-    /// <summary>Its only node; none if it has a query or a count instead.</summary>
+    /// <summary>The node to which the program is bound; none if it has a query or a count instead.</summary>
     public PeerId Node { get; } = Spec.Node.Length > 0 ? PeerId.Parse(Spec.Node) : PeerId.None;
 
     public static StoredProgram Read(KeyEntry entry)

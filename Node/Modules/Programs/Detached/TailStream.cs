@@ -3,7 +3,9 @@ using Wetware.Host.Services.Processes;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>The output of a process that nobody reads. It goes to the tails of its instance and of the process.</summary>
+/// <summary>
+/// The output of a process that has no reader. Only its last bytes are kept, once for the instance and once for the process.
+/// </summary>
 internal sealed class TailStream(OutputTail instance, OutputTail process) : SequentialStream(FileAccess.Write)
 {
     public override void Write(ReadOnlySpan<byte> buffer)

@@ -12,9 +12,14 @@ internal static class Limits
     /// <summary>Names in one environment, so that the users of others have room. Further ones are refused.</summary>
     public const int EnvironmentNamesMax = NamesMax / 4 * 3;
 
-    /// <summary>Milliseconds for which the names of a silent node last: longer than an election. Then others can take them.</summary>
+    /// <summary>
+    /// Milliseconds for which the names of a silent node stay valid. This is longer than an election. Afterwards, other processes can take
+    /// them.
+    /// </summary>
     public const int LeaseMilliseconds = 5_000;
 
-    /// <summary>Names that one command removes, so that a conflict about one delays few others.</summary>
+    /// <summary>
+    /// The most names that one command removes. A conflict over one name fails the command, and so delays only this many.
+    /// </summary>
     public const int SweepCountMax = 256;
 }

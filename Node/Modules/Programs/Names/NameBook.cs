@@ -15,13 +15,19 @@ internal sealed class NameBook(ReservedKeys keys)
     private const string Entries = "name/";
     private const string Leases = "lease/";
 
-    /// <summary>Whether it belongs to another runtime. The id of our nodes starts with a time, so it is larger.</summary>
+    /// <summary>
+    /// Whether a node id belongs to another runtime than Wetware. The ids of Wetware nodes start with a time, so they need more than 32
+    /// bits.
+    /// </summary>
     public static bool IsForeign(ServerId node) => node.Value <= uint.MaxValue;
 
     public async Task<ProcessAddress?> GetAsync(string path) =>
         await LiveAsync(await keys.GetAsync(Entries + path).ConfigureAwait(false)).ConfigureAwait(false);
 
-    /// <summary>Invariant: the process runs on this node, or is foreign. <paramref name="mayReplace"/> is asked after the read.</summary>
+    /// <summary>
+    /// Gives a name to a process, which must run on this node or in another runtime. If a live process has the name,
+    /// <paramref name="mayReplace"/> decides, after that process was read.
+    /// </summary>
     /// <exception cref="WetwareException">Another process has the name.</exception>
     public async Task PutAsync(string path, ProcessAddress process, Func<bool>? mayReplace, CancellationToken cancellationToken)
     {
@@ -59,7 +65,7 @@ internal sealed class NameBook(ReservedKeys keys)
         return null;
     }
 
-    /// <summary>The stored names, including those that do not count.</summary>
+    /// <summary>The stored names with a prefix, including those whose node's lease has expired.</summary>
     public async Task<List<Entry>> ListAsync(string prefix)
     {
         var entries = await keys.ListAsync(Entries + prefix).ConfigureAwait(false);

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Names;
 
 /// <summary>
-/// Bounds the names of the cluster and of each environment. It counts those of the last sweep, and the puts of this node that the sweep
-/// may have missed. Safe for concurrent use.
+/// Limits the number of names in the cluster and in each environment. It counts the names that the last sweep has read, plus the puts of
+/// this node that the sweep may have missed. Safe for concurrent use.
 /// </summary>
 internal sealed class NameCount
 {
@@ -35,7 +35,9 @@ internal sealed class NameCount
         }
     }
 
-    /// <summary>Called before the names are read. They will include the puts that have ended.</summary>
+    /// <summary>
+    /// Called before a sweep reads the names. Puts that have ended are forgotten, because the sweep will see their names.
+    /// </summary>
     public void BeginSweep()
     {
         lock (_lock)
@@ -60,7 +62,7 @@ internal sealed class NameCount
 
     private void Add(string environment) => (_counts[environment], _total) = (_counts.GetValueOrDefault(environment) + 1, _total + 1);
 
-    /// <summary>A put. Dispose it when it has ended.</summary>
+    /// <summary>A put that is being counted. Dispose of it when the write has ended.</summary>
     public sealed class Put(string environment) : IDisposable
     {
         private volatile bool _hasEnded;

@@ -33,7 +33,9 @@ internal sealed class NameKeeper : IAsyncDisposable
     public Task PutAsync(string environment, string name, ProcessAddress process, CancellationToken cancellationToken) =>
         PutAsync(environment, name, process, mayReplace: null, cancellationToken);
 
-    /// <summary>Gives a name to a process of this node. While that is in charge, it replaces the holder.</summary>
+    /// <summary>
+    /// Gives a name to a process of this node. It takes the name from another process only if <paramref name="isInCharge"/> returns true.
+    /// </summary>
     public async Task TakeOverAsync(string environment, string name, ProcessAddress process, Func<bool> isInCharge)
     {
         if (await _book.GetAsync($"{environment}/{name}").ConfigureAwait(false) != process)
@@ -69,7 +71,7 @@ internal sealed class NameKeeper : IAsyncDisposable
         try
         {
             using var counted = _count.Begin(environment);
-            // Not cancelled, because the sweep must come after the write.
+            // The write ignores cancellation. Otherwise, it could be applied after the sweep below, which would then miss the name.
             await _book.PutAsync($"{environment}/{name}", process, mayReplace, CancellationToken.None).ConfigureAwait(false);
         }
         finally

@@ -28,7 +28,10 @@ internal sealed class BootContextServer(
     private ProgramQueuesServer? _queues;
     private bool _hasEnded;
 
-    /// <summary>Keeps a program from granting a detached one the services that its own session lacks.</summary>
+    /// <summary>
+    /// Restricts the service for detached programs in a session to the other services of that session. Otherwise, a program could gain
+    /// rights by starting a detached one.
+    /// </summary>
     public static async Task RestrictProgramsAsync(Session.Builder wire, CancellationToken stop)
     {
         var granted = SessionParts.Names(wire.AsReader());
@@ -43,7 +46,7 @@ internal sealed class BootContextServer(
             }
             catch (WetwareException lost)
             {
-                // The other services of the session may still work.
+                // Only the service for detached programs is broken. The other services of the session may still work.
                 using var broken = Sessions.SessionRights.Refuse<ProgramService.Client>(lost);
                 wire.SetPrograms(broken);
             }
@@ -108,14 +111,16 @@ internal sealed class BootContextServer(
 
     public async ValueTask GetBlobAsync(CallContext<BootContext.GetBlobParams.Reader, BootContext.GetBlobResults.Builder> call)
     {
-        // A small call can ask for a large blob.
+        // A program reads one blob at a time, because each small call can make the node hold a large blob.
         using var permit = await _blobReads.Value.AcquireAsync(1, call.Cancellation).ConfigureAwait(false);
         using var blobs = new ProgramBlobs(session);
         var content = await blobs.GetAsync(PeerText.Read(call.Params.Id), call.Cancellation).ConfigureAwait(false);
         call.Results.SetContent(content.Span);
     }
 
-    /// <summary>The program has ended. Its messages return to their queues, even if it has passed its capabilities on.</summary>
+    /// <summary>
+    /// Called when the program has ended. Its leased messages return to their queues, even if it has passed its capabilities on.
+    /// </summary>
     public void End()
     {
         lock (_lock)

@@ -5,7 +5,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>A node's bytecode, for clients.</summary>
+/// <summary>Lets a client store and read bytecode in the cache of a node.</summary>
 internal sealed class BytecodeCacheServer(BytecodeStore store, bool readsBlobs) : BytecodeCache.IServer
 {
     public ValueTask PutAsync(CallContext<BytecodeCache.PutParams.Reader, BytecodeCache.PutResults.Builder> call)

@@ -20,7 +20,8 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
     private readonly Lock _lock = new();
     private readonly long _bytesMax = options.BytecodeBytesMax;
 
-    // One entry's overhead is free, so that the largest bytecode fits. IsBlob: it came only from blobs, which not every client may read.
+    // The capacity includes the overhead of one entry, so that bytecode of the largest size fits. IsBlob marks bytecode that came only from
+    // blobs, which not every client may read.
     private readonly LruCache<Cid, (byte[] Bytecode, bool IsBlob)> _entries = new(options.BytecodeBytesMax + Limits.BytecodeOverheadBytes);
     private readonly HashSet<Cid> _preparing = [];
     private Task _prepared = Task.CompletedTask;
@@ -70,7 +71,10 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         return bytecode;
     }
 
-    /// <summary>Lets a program that comes from a blob read its own bytecode, as any other can.</summary>
+    /// <summary>
+    /// Caches bytecode for all clients, even if it came from a blob. So its program can read it without a right to blobs, like any other
+    /// program.
+    /// </summary>
     public void Share(Cid cid, byte[] bytecode) => Put(cid, bytecode, isBlob: false);
 
     private Cid Put(Cid cid, ReadOnlySpan<byte> bytecode, bool isBlob)
@@ -102,7 +106,9 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         return module;
     }
 
-    /// <summary>Compiles stored bytecode or a blob in advance, one at a time. Its start reports a failure.</summary>
+    /// <summary>
+    /// Compiles cached bytecode or a blob in the background, one module at a time. A failure is reported only when the program is started.
+    /// </summary>
     public void Prepare(Cid cid)
     {
         lock (_lock)

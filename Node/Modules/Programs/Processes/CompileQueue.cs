@@ -5,8 +5,9 @@ using Wetware.Wasm;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// A feedback queue with two levels. Each compilation starts as a short one. If it takes longer, it continues as a long one, or is
-/// cancelled and waits for a turn there. So long compilations do not hold up short ones. Safe for concurrent use.
+/// Schedules compilations in two queues, so that long ones do not hold up short ones. Each starts in the short queue. If it takes too long
+/// there, it moves to the long queue; if that has no free place, it is cancelled and starts again when one is free. Safe for concurrent
+/// use.
 /// </summary>
 internal sealed class CompileQueue(TimeSpan shortTime)
 {

@@ -6,7 +6,10 @@ using Wetware.Wasm.Wasi;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>What runs in a new instance: the start of a program, and then a function with numbers, if one was asked for.</summary>
+/// <summary>
+/// What runs in a new instance: the start function of the module, and then an exported function with numeric arguments, if the caller has
+/// named one.
+/// </summary>
 internal sealed class EntryPoint(string? start, string? function, Value[] arguments)
 {
     private const string Command = "_start";
@@ -56,7 +59,7 @@ internal sealed class EntryPoint(string? start, string? function, Value[] argume
     {
         try
         {
-            // Infinity and NaN have no digits.
+            // "Infinity" and "NaN" are the only floating-point texts without digits, and are parsed separately.
             var isNamed =
                 double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var named) && !text.Any(char.IsAsciiDigit);
             return type switch

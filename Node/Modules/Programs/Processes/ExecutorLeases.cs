@@ -5,8 +5,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// The executors that a program gets from sessions with nodes. Each is leased for that program: the programs that it starts through them
-/// end when it ends, or when a connection in between is lost. Safe for concurrent use.
+/// The executors of other nodes that one program uses. Each is leased for that program: what the program starts through it is killed when
+/// the program ends, or when a connection in between is lost. Safe for concurrent use.
 /// </summary>
 internal sealed class ExecutorLeases : IDisposable
 {

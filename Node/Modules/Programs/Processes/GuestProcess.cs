@@ -49,7 +49,9 @@ internal sealed class GuestProcess : IDisposable
 
     public required ProcessorShares Shares { get; init; }
 
-    /// <summary>Spares most ends a search of all programs. Guarded by the lock of the table.</summary>
+    /// <summary>
+    /// Whether the program has ever started a child. If not, its end needs no search for descendants. Guarded by the lock of the table.
+    /// </summary>
     public bool HasHadChildren { get; set; }
 
     /// <summary>Whether it is about to be killed, and so can start no children. Guarded by the lock of the table.</summary>
@@ -102,7 +104,7 @@ internal sealed class GuestProcess : IDisposable
         var end = Run();
         if (_isKilled && end.Ending != Protocol.Wire.Ending.Exited)
         {
-            // Also for an exception that a host function threw because the program was interrupted.
+            // A killed program ends as killed, even if the interruption surfaced as an exception of a host function.
             end = _quota is null ? ProcessEnd.Killed() : ProcessEnd.Trapped(_quota);
         }
 

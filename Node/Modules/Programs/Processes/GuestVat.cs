@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 internal sealed class GuestVat : IDisposable
 {
-    // The number of bytes in flight in each direction. Then the writer waits.
+    // The most bytes in flight in each direction of the socket. Beyond it, the writer waits.
     private const int PipeBytesMax = 256 << 10;
 
     // The limits on the memory that a program can make the host use. They still allow large bytecode.
@@ -50,7 +50,7 @@ internal sealed class GuestVat : IDisposable
         );
     }
 
-    /// <summary>The program's end.</summary>
+    /// <summary>The end of the connection that the program reads and writes.</summary>
     public IGuestSocket Socket { get; }
 
     public void Dispose()

@@ -8,7 +8,9 @@ internal static class Limits
     /// </summary>
     public const int ExecutorDepthMax = 16;
 
-    /// <summary>Bytes that an entry of the cache takes besides its bytecode. Without them, tiny entries would cost nothing.</summary>
+    /// <summary>
+    /// Bytes that are charged for each entry of the bytecode cache besides its bytecode, so that the number of tiny entries has a bound.
+    /// </summary>
     public const int BytecodeOverheadBytes = 512;
 
     /// <summary>
@@ -22,16 +24,21 @@ internal static class Limits
     /// <summary>Characters of a program's arguments and environment together, about the limit of Linux.</summary>
     public const int ProcessTextMax = 1 << 20;
 
-    /// <summary>Bytes of a program's memory limit for each element that its tables may have, so that they add at most an eighth.</summary>
+    /// <summary>
+    /// A program's tables may have one element for this many bytes of its memory limit. So they add at most an eighth to its memory.
+    /// </summary>
     public const int MemoryBytesPerTableElement = 64;
 
     /// <summary>Bytes of output that gather while the previous ones are sent. Then the program waits.</summary>
     public const int OutputBytesMax = 128 << 10;
 
-    /// <summary>Short compilations at a time, and as many long ones. An account has one of each, so others can pass it.</summary>
+    /// <summary>
+    /// The most short compilations at a time, and the most long ones. One account gets one place of each kind, so it cannot block the
+    /// others.
+    /// </summary>
     public const int CompilationsMax = 2;
 
-    /// <summary>Seconds after which a compilation counts as long. A hostile module delays short ones by no more.</summary>
+    /// <summary>Seconds after which a compilation counts as long. A hostile module can delay the short ones by no more than this.</summary>
     public const int ShortCompileSeconds = 2;
 
     /// <summary>Bytes that a compilation gets even on a small machine, because programs of a few megabytes need them.</summary>
@@ -40,7 +47,10 @@ internal static class Limits
     /// <summary>Modules that wait to be compiled in advance. Further ones are compiled when they start.</summary>
     public const int PreparationsMax = 8;
 
-    /// <summary>Milliseconds between two samples of the running programs. For so long, new ones can compete with their node.</summary>
+    /// <summary>
+    /// Milliseconds between two samples of the programs' processor use. Until the next sample, a new program can take processors from its
+    /// node.
+    /// </summary>
     public const int SampleMilliseconds = 100;
 
     /// <summary>Seconds that a start waits for the compiler. Then it fails, and its compilation is cancelled.</summary>
@@ -49,13 +59,16 @@ internal static class Limits
     /// <summary>Programs of a tree or a session that are killed at a time. The others wait, so that the node keeps its processor.</summary>
     public const int KillsMax = 64;
 
-    /// <summary>Milliseconds that such a batch has to end. Then the next one follows, so that a slow reader delays it no further.</summary>
+    /// <summary>
+    /// Milliseconds that a batch of killed programs has to end. Then the next batch is killed anyway, so that a slow reader of output
+    /// cannot delay it.
+    /// </summary>
     public const int KillMilliseconds = 500;
 
     /// <summary>Characters of the reason for a trap or a rejection. The rest is cut off, so that a module cannot fill the log.</summary>
     public const int ReasonCharactersMax = 500;
 
-    /// <summary>Milliseconds between two checks of the quotas, in which a processor fills about half a gigabyte.</summary>
+    /// <summary>Milliseconds between two checks of the quotas. In this time, a program can fill about half a gigabyte of memory.</summary>
     public const int QuotaMilliseconds = 250;
 
     /// <summary>Leases that the host renews for one program. Further ones are refused.</summary>

@@ -3,10 +3,12 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>The scheduler of Linux, for this process and its children. A call for a thread that has ended has no effect.</summary>
+/// <summary>
+/// Reads and sets how Linux schedules the threads of this process and of its children. A call for a thread that has ended has no effect.
+/// </summary>
 internal static unsafe partial class LinuxThreads
 {
-    // Longer than the slice of ordinary threads, which is at most 3 ms.
+    // The time slice of a program's thread. It is longer than that of ordinary threads, which is at most 3 ms.
     private const ulong SliceNanoseconds = 3_100_000;
     private const ulong ResetOnFork = 1;
     private const int AttributeBytes = 48;
@@ -95,10 +97,12 @@ internal static unsafe partial class LinuxThreads
         _ = SetAffinity(thread, MaskBytes, mask);
     }
 
-    /// <summary>From Linux 6.12 on, ordinary threads then preempt this one when they wake.</summary>
+    /// <summary>
+    /// Gives the current thread a longer time slice. From Linux 6.12 on, threads with a shorter one then preempt it when they wake.
+    /// </summary>
     public static void LengthenSlice()
     {
-        // The number of sched_setattr. That of sched_getattr follows it.
+        // The number of the system call sched_setattr. That of sched_getattr is one higher.
         var set = IsX64 ? 314 : 274;
         var attributes = stackalloc ulong[AttributeBytes / sizeof(ulong)];
         if (SystemCall(set + 1, 0, attributes, AttributeBytes, 0) == 0)

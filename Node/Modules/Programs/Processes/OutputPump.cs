@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Sends the output of a program behind its back. What the program writes while one batch is under way becomes the next batch, so small
-/// writes cost no call each, and none is delayed. Both output streams share a pump, which keeps their order. One thread writes.
+/// Sends the output of a program in the background. What the program writes while one batch is in flight becomes the next batch, so small
+/// writes share a call without being delayed. Both output streams share a pump, which keeps their order. Only one thread may write.
 /// </summary>
 internal sealed class OutputPump
 {
@@ -27,7 +27,7 @@ internal sealed class OutputPump
     /// <summary>Completes when everything written so far has been sent.</summary>
     public Task Drained { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Takes the bytes, or says what to wait for before the next attempt.</summary>
+    /// <summary>Buffers the bytes. If there is no room, returns false and a task after which to try again.</summary>
     public bool TryWrite(IDestination destination, ReadOnlySpan<byte> bytes, out Task room)
     {
         lock (_lock)

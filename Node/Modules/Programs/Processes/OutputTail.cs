@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>The end of a program's output, for those who watch it. Safe for concurrent use.</summary>
+/// <summary>The last bytes of a program's output, for users who inspect it. Safe for concurrent use.</summary>
 /// <param name="bytesMax">Bytes that are kept: by default, about a dozen lines. Older ones are dropped.</param>
 internal sealed class OutputTail(int bytesMax = 1024)
 {

@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 internal sealed class PipeSocket(PipeReader input, PipeWriter output) : IGuestSocket
 {
-    // The size of a part of a large write. The pipe accepts it as a whole.
+    // The most bytes that one write takes. The pipe accepts that many at once.
     private const int PieceBytes = 64 << 10;
 
     private Task<ReadResult>? _reading;
@@ -49,7 +49,7 @@ internal sealed class PipeSocket(PipeReader input, PipeWriter output) : IGuestSo
         result.Buffer.Slice(0, count).CopyTo(destination);
         if (count == 0 && result.IsCompleted)
         {
-            // The result is kept for the next read.
+            // The completed read is kept, so that the next call reports the end of the stream too.
             return SocketState.Closed;
         }
 

@@ -19,13 +19,18 @@ internal readonly record struct ProcessEnd(Ending Ending, uint ExitCode, string 
 
     public static ProcessEnd Trapped(string reason) => new(Ending.Trapped, TrapCode, Printable(reason));
 
-    /// <summary>A reason quotes names from the module, and goes to logs and terminals.</summary>
+    /// <summary>
+    /// Shortens a reason and removes its control characters. It can quote names from the module, and goes to logs and terminals.
+    /// </summary>
     public static string Printable(string reason) =>
         string.Concat(reason.Take(Limits.ReasonCharactersMax).Select(static one => char.IsControl(one) ? ' ' : one));
 
     public static ProcessEnd Killed() => new(Ending.Killed, KillCode, "killed");
 
-    /// <summary>An exit, a trap, a missing import, or a bug in a host function. Each ends the program, but not its host.</summary>
+    /// <summary>
+    /// Converts what a running program has thrown: an exit, a trap, a missing import, or a bug in a host function. Each ends the program,
+    /// but not its host.
+    /// </summary>
     public static ProcessEnd Of(Exception failure) =>
         failure switch
         {

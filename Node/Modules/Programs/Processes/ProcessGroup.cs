@@ -44,7 +44,7 @@ internal sealed class ProcessGroup
 
     public bool IsOver => _ended.Task.IsCompleted || _above is { IsOver: true };
 
-    /// <summary>Whether another group is this one or inside it.</summary>
+    /// <summary>Whether <paramref name="other"/> is this group, or was leased from it, directly or indirectly.</summary>
     public bool Contains(ProcessGroup? other)
     {
         while (other is not null && !ReferenceEquals(other, this))

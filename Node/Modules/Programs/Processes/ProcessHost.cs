@@ -41,7 +41,7 @@ public sealed class ProcessHost : IAsyncDisposable
         Processes = new ProcessClient(_executor);
     }
 
-    /// <summary>The programs.</summary>
+    /// <summary>Starts, lists and kills the programs of this host.</summary>
     public ProcessClient Processes { get; }
 
     /// <summary>Kills the running programs, and waits until they have ended.</summary>

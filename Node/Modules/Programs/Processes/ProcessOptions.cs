@@ -8,7 +8,7 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>The limits for the WebAssembly programs of a node. Immutable. Use a <c>with</c> expression to change an option.</summary>
 public sealed record ProcessOptions
 {
-    // Fields of their types would make every node load the WebAssembly engine's assembly.
+    // These are typed as object. Fields of their real types would make every node load the assembly of the WebAssembly engine.
     private readonly object? _engines;
     private readonly object? _folders;
 
@@ -103,7 +103,7 @@ public sealed record ProcessOptions
     [Setting("Folder in which machine code outlives the process. By default, wetware in the user's folder for caches.", Value = "folder")]
     public string CodeFolder { get; init; } = "";
 
-    /// <summary>Bytes of machine code in that folder; 0 keeps none.</summary>
+    /// <summary>The most bytes of machine code in <see cref="CodeFolder"/>; 0 keeps none.</summary>
     [Setting("Size of the machine code in that folder; 0 keeps none.", Min = "0")]
     public long CodeBytesMax { get; init; } = 1L << 30;
 
@@ -122,7 +122,10 @@ public sealed record ProcessOptions
             WallTimeMax = wallTime,
         };
 
-    /// <summary>These options within a budget. Compilers and programs are outside the managed heap, and not among its parts.</summary>
+    /// <summary>
+    /// Returns these options with their limits fitted to a memory budget. Compilers and programs use memory outside the managed heap, so
+    /// their limits come from the budget's total.
+    /// </summary>
     internal ProcessOptions Within(MemoryBudget budget) =>
         this with
         {

@@ -3,7 +3,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>A program, as a capability.</summary>
+/// <summary>Lets a client wait for a running program, or kill it.</summary>
 internal sealed class ProcessServer(ProcessTable table, GuestProcess process) : Process.IServer
 {
     public async ValueTask WaitAsync(CallContext<Process.WaitParams.Reader, Process.WaitResults.Builder> call)

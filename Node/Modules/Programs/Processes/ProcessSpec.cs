@@ -26,7 +26,7 @@ internal sealed record ProcessSpec(
     /// <summary>Whether the program's session includes an executor.</summary>
     public bool HasExecutor { get; init; }
 
-    /// <summary>Its own folders, beside those of all programs.</summary>
+    /// <summary>The folders that only this program sees, in addition to those of all programs.</summary>
     public IReadOnlyList<Wasm.Wasi.Preopen> Folders { get; init; } = [];
 
     public EntryPoint Entry { get; init; } = EntryPoint.Main;
@@ -34,7 +34,7 @@ internal sealed record ProcessSpec(
     /// <summary>The time limit for the program, if it is shorter than the general one.</summary>
     public TimeSpan? WallTimeMax { get; init; }
 
-    /// <summary>The module that contains the socket.</summary>
+    /// <summary>The name of the import module through which a program gets its socket to the node.</summary>
     public const string SocketModule = "ww";
 
     /// <summary>Whether the program imports its socket. If not, it gets none.</summary>

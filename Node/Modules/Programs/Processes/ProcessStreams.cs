@@ -11,10 +11,10 @@ internal sealed class ProcessStreams(Stream input, Stream output, Stream error) 
 
     public Stream Error { get; } = error;
 
-    /// <summary>Null if the output is not for people.</summary>
+    /// <summary>The last bytes of the output; null if they are not kept.</summary>
     public OutputTail? Tail { get; init; }
 
-    /// <summary>Copies the references from a message.</summary>
+    /// <summary>Creates the streams from the capabilities in an RPC message, and takes references of its own to them.</summary>
     public static ProcessStreams From(Stdio.Reader wire)
     {
         var (pump, tail) = (new OutputPump(), new OutputTail());

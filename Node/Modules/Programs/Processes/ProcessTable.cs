@@ -33,10 +33,10 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
     private bool _isClosed;
     private BackgroundJob? _watch;
 
-    /// <summary>The run of the node; the default value outside a node.</summary>
+    /// <summary>The id of this run of the node; the default value outside a node.</summary>
     public ServerId Server { get; set; }
 
-    /// <summary>Is charged for what the connections of programs hold.</summary>
+    /// <summary>The budget that is charged for the memory of the programs' connections.</summary>
     public PeerMemory PeerMemory { get; init; } = new(MemoryBudget.Process);
 
     /// <summary>Watches the background jobs of programs.</summary>
@@ -45,7 +45,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
     /// <summary>Divides the processors among the accounts that run or compile programs.</summary>
     public ProcessorShares Shares { get; } = new(options.ReservedProcessors, jobs ?? new(logger, TimeProvider.System));
 
-    /// <summary>How many live.</summary>
+    /// <summary>The number of running programs.</summary>
     public int Count
     {
         get
@@ -128,7 +128,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
         }
     }
 
-    /// <summary>Leases a group from another.</summary>
+    /// <summary>Creates a group inside another one. It can end alone, and ends with the outer group at the latest.</summary>
     /// <exception cref="RpcException">The group has ended, or is inside too many others.</exception>
     public ProcessGroup Lease(ProcessGroup above)
     {
@@ -295,7 +295,10 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
         return options.StoreLimits(all.MemoryBytesMax!.Value, all.WallTimeMax) with { Turns = turns, Stacks = _stacks };
     }
 
-    /// <summary>With many accounts, several share their turns. So the number of runnable guests has a bound.</summary>
+    /// <summary>
+    /// Chooses the run queue of an account. Each gets its own up to a limit, and further accounts share the least used one. So the number
+    /// of runnable programs has a bound.
+    /// </summary>
     private GuestTurns ChooseTurns()
     {
         var used = _turns.Values.CountBy(static turns => turns).ToArray();
@@ -343,8 +346,8 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
         group.IsLeased ? group.Contains(process.Group) : process.Parent == group.Owner && group.Budget.Controls(process.Group.Budget);
 
     /// <summary>
-    /// Whether a group sees a running process. A chain may be interrupted if a parent has just ended, because its children are about to
-    /// end.
+    /// Whether a group may list and kill a running process: it or one of its ancestors must be visible to the group. If an ancestor has
+    /// just ended, the answer may be false, which is harmless because its children are about to end.
     /// </summary>
     private bool Sees(ProcessGroup group, uint pid)
     {

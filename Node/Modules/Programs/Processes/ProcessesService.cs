@@ -28,7 +28,7 @@ internal sealed class ProcessesService(Lazy<ProcessTable> table, Func<BytecodeSt
 
         void End()
         {
-            // In this order, because a table that is created meanwhile starts no program in a group that has ended.
+            // The group ends before the table is checked. If the table is created in between, it starts no program in the ended group.
             group.End();
             if (table.IsValueCreated)
             {

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>Divides processors among accounts by max-min fairness. The first processors are the node's.</summary>
+/// <summary>Divides processors among accounts by max-min fairness. The first processors are reserved for the node itself.</summary>
 internal static class ProcessorPlan
 {
     /// <summary>Returns the processors of each account; null if all threads fit without a plan.</summary>
@@ -31,8 +31,8 @@ internal static class ProcessorPlan
             return plan;
         }
 
-        // Accounts must share processors, so the crowded ones are kept apart from those that they would outnumber. If programs have only
-        // one processor, that takes the node's.
+        // There are more accounts than free processors. Accounts with fewer than half the threads of the busiest one get processors apart
+        // from the others, which would crowd them out. If only one processor is free, they share one of the node's.
         var modest = loads.Count(load => load * 2 < loads[^1]);
         var border = modest == 0 || free == 1 ? reserved : reserved + Math.Clamp(free * modest / loads.Length, 1, free - 1);
         plan.AsSpan(..modest).Fill((free == 1 ? reserved - 1 : reserved)..border);

@@ -5,18 +5,18 @@ using Wetware.Host.Loops;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Samples which programs want to run, and confines busy accounts to their processors. Each node has its own, as if it were
-/// alone in its process. It runs only while there are programs, and changes only their threads: the runtime gives each new thread all
-/// processors, whichever thread starts it. Safe for concurrent use.
+/// Samples which programs want to run, and confines the threads of busy accounts to their share of the processors. Each node does so as if
+/// it were alone in its process. It runs only while there are programs. Other threads are not affected, because the runtime gives each new
+/// thread all processors. Safe for concurrent use.
 /// </summary>
 /// <param name="reserved">The number of processors that the node wants for itself.</param>
 /// <param name="jobs">Watches the sampling.</param>
 internal sealed class ProcessorShares(int reserved, JobSupervisor jobs)
 {
-    // The part of a load that the next sample keeps, so that a short pause does not free an account.
+    // The share of an account's load that carries over to the next sample, so that a short pause does not end its confinement.
     private const double Decay = 0.7;
 
-    // Each further thousand threads lengthens the pause between samples by as much again, which keeps their cost below 1 %.
+    // The pause between samples grows by one interval for this many threads, which keeps the cost of sampling below 1 %.
     private const int ThreadsPerPause = 1_000;
 
     private readonly ConcurrentDictionary<int, ProgramThread> _threads = [];
@@ -24,10 +24,13 @@ internal sealed class ProcessorShares(int reserved, JobSupervisor jobs)
     private volatile Dictionary<PeerId, int[]> _plan = [];
     private bool _isSampling;
 
-    /// <summary>The processors of the process. Under a quota, a plan uses only some, so each node starts at another one.</summary>
+    /// <summary>
+    /// The processors of the process. Under a CPU quota, only the first few are used. So the list starts at a random one, and nodes on one
+    /// machine do not all choose the same.
+    /// </summary>
     private int[] All { get; } = OperatingSystem.IsLinux() ? Rotated(LinuxThreads.Processors(Environment.ProcessId)) : [];
 
-    /// <summary>Makes the current thread one of a program. Returns null on other systems.</summary>
+    /// <summary>Registers the current thread as one that runs or compiles a program. Returns null on other systems than Linux.</summary>
     public ProgramThread? Enter(PeerId account)
     {
         if (LinuxThreads.Current is not (> 0 and var id))

@@ -85,7 +85,9 @@ internal sealed class ProgramCompiler
         }
     }
 
-    /// <summary>Compiles for the default engine beside the queue, so that it takes no account's turn.</summary>
+    /// <summary>
+    /// Compiles a module for the default engine in advance. This bypasses the queue of compilations, so no account waits for it.
+    /// </summary>
     public Task PrepareAsync(Cid cid, byte[] bytecode) =>
         Task.Factory.StartNew(
             () =>
@@ -98,7 +100,7 @@ internal sealed class ProgramCompiler
             TaskScheduler.Default
         );
 
-    /// <summary>Null for a user without a home.</summary>
+    /// <summary>The default folder for cached machine code; null for a user without a home folder.</summary>
     private static string? UserFolder()
     {
         var caches =
@@ -113,7 +115,7 @@ internal sealed class ProgramCompiler
 
     private string Advice(IEngine engine, ModuleException refused)
     {
-        // The managed engine knows atomic instructions only by their prefix.
+        // The managed engine reports an atomic instruction only as the illegal opcode fe, which is the prefix of all of them.
         if (Says("threads") || Says("illegal opcode fe"))
         {
             return "; no engine has threads: build it without shared memories and atomics";

@@ -37,7 +37,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
                 var name = NameOf(call.Params.Queue);
                 var queue = await _session.Queues.OpenAsync(name, new QueueOptions(Dedupe: call.Params.Dedupe), stop).ConfigureAwait(false);
 
-                // A handle from the cache creates a deleted queue only when it is used.
+                // Opening may return a cached handle of a queue that was deleted since. Binding it creates the queue again.
                 await queue.BindAsync(stop).ConfigureAwait(false);
                 _known.Remove(name);
             },
@@ -121,7 +121,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
         {
-            // The name of a deleted queue can be given to a new one.
+            // A queue was deleted. The handles are forgotten, because a new queue may get its name.
             _known.Clear();
             throw;
         }
@@ -168,7 +168,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
         }
     }
 
-    /// <summary>The bytes are copied, because a command can outlive a cancelled call.</summary>
+    /// <summary>Adds an operation to a transaction. Its bytes are copied, because the command can outlive a cancelled call.</summary>
     private static void Add(QueueTransaction transaction, ProgramQueues.Operation.Reader one, MessageQueue? queue, Lease? lease)
     {
         var time = TimeSpan.FromMilliseconds(one.Milliseconds);

@@ -6,7 +6,7 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>A thread on Linux that runs or compiles a program. It must be disposed before it ends. Safe for concurrent use.</summary>
 internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<ProgramThread> left) : IDisposable
 {
-    // A child process that waits uses less between two samples, for its own checks.
+    // A child process that uses less processor time than this between two samples counts as idle. Even a waiting one uses a little.
     private static readonly TimeSpan s_idleTime = TimeSpan.FromMilliseconds(2);
 
     private readonly Lock _lock = new();
@@ -19,7 +19,10 @@ internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<Pr
 
     public PeerId Account => account;
 
-    /// <summary>The store of its program. The child process of a component counts as a part of this thread.</summary>
+    /// <summary>
+    /// The WebAssembly store of the program. If the program runs in a child process, as a component does, that process counts as a part of
+    /// this thread.
+    /// </summary>
     public Store? Store { get; set; }
 
     public TimeSpan ProcessorTime =>
@@ -34,7 +37,10 @@ internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<Pr
 
     private int[] Ids => Child is > 0 and var child ? [Id, .. LinuxThreads.List(child)] : [Id];
 
-    /// <summary>Whether it wants a processor now. For a thread that still sleeps, no file is read. One thread at a time asks.</summary>
+    /// <summary>
+    /// Whether the thread is running or waiting for a processor. If it has used no processor time since it last slept, /proc is not read.
+    /// Only one thread at a time may call this.
+    /// </summary>
     public bool SampleRunnable()
     {
         var time = ProcessorTime;
@@ -43,6 +49,7 @@ internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<Pr
         return _wasRunnable;
     }
 
+    /// <summary>Sets the processors on which the thread and its child process may run.</summary>
     /// <param name="processors">Where it may run; null for everywhere.</param>
     public void Confine(int[]? processors)
     {
@@ -60,7 +67,10 @@ internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<Pr
         }
     }
 
-    /// <summary>Moves it out of the crowd, so that a stopped program ends at once. If it goes on, the next sample confines it.</summary>
+    /// <summary>
+    /// Moves a confined thread to the first processor, away from the busy programs, so that a killed program ends at once. If it keeps
+    /// running, the next sample confines it again.
+    /// </summary>
     public void Hurry()
     {
         lock (_lock)

@@ -3,12 +3,12 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Stops programs by what the system says that they use, so it works for every engine. Like the killer of Linux, it chooses the largest
-/// programs when memory runs out. One thread at a time uses it.
+/// Kills programs that exceed their processor time or the memory of all programs. It uses the figures of the operating system, so it works
+/// for every engine. Like the OOM killer of Linux, it chooses the largest programs. Not safe for concurrent use.
 /// </summary>
 internal sealed class Quotas(ProcessOptions options)
 {
-    // What the process used without programs.
+    // The lowest native memory of the process since programs began to run. It is not charged to them.
     private long? _baseline;
 
     /// <summary>The resident memory of the process outside the managed heap.</summary>

@@ -3,7 +3,9 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>Kills many programs in batches. Thousands of threads that end together would starve their node for seconds.</summary>
 internal static class Reaper
 {
-    /// <summary>Marks programs under the lock of their table, and returns those that were not marked yet.</summary>
+    /// <summary>
+    /// Marks programs as about to be killed, and returns those that were not marked yet. The caller must hold the lock of their table.
+    /// </summary>
     public static List<GuestProcess> Doom(List<GuestProcess> programs)
     {
         programs.RemoveAll(static program => program.IsDoomed);
@@ -11,7 +13,7 @@ internal static class Reaper
         return programs;
     }
 
-    /// <summary>Kills the first batch before it returns. Never fails.</summary>
+    /// <summary>Kills programs batch by batch. The first batch is killed before this method returns its task. Never fails.</summary>
     public static async Task KillAsync(List<GuestProcess> programs)
     {
         foreach (var batch in programs.Chunk(Limits.KillsMax))

@@ -1,22 +1,23 @@
 namespace Wetware.Host.Consensus.Alarms;
 
 /// <summary>
-/// One bit in the leader's heartbeats: some member or group has a trouble that every node should report. Only then do the nodes ask each
-/// other, so a healthy cluster pays nothing. Safe for concurrent use.
+/// A bit in the leader's heartbeats which says that some member or group has a problem that every node should report. Nodes ask each other
+/// for details only while it is set, so a healthy cluster pays nothing. Safe for concurrent use.
 /// </summary>
 internal sealed class ClusterAlert
 {
     public bool IsRaised { get; private set; }
 
-    /// <summary>Whether the last survey of this node as the leader has found a trouble.</summary>
+    /// <summary>On the leader: whether its last survey of the members has found a problem.</summary>
     public bool IsFound { get; set; }
 
-    /// <summary>Whether the last heartbeat had the bit.</summary>
+    /// <summary>On a follower: whether the alert was set in the leader's last heartbeat.</summary>
     public bool IsHeard { get; set; }
 
-    /// <summary>Called on the loop when it is raised.</summary>
+    /// <summary>Called on the loop when the alert begins.</summary>
     public event Action? Raised;
 
+    /// <summary>Updates the alert at a tick of the loop.</summary>
     /// <param name="isLeader">Whether this member leads.</param>
     /// <param name="isKnown">Whether it knows of a trouble without a survey.</param>
     public void Tick(bool isLeader, bool isKnown)

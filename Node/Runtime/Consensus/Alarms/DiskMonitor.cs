@@ -6,7 +6,9 @@ namespace Wetware.Host.Consensus.Alarms;
 /// <summary>Detects that the log's disk is full or that a write hangs. Used by the loop, except for its properties.</summary>
 internal sealed class DiskMonitor(ILogger logger)
 {
-    /// <summary>Ticks that a write may take: two seconds at the default tick. Slow disks take less, and elections too.</summary>
+    /// <summary>
+    /// Ticks after which a write counts as stalled: two seconds at the default tick. That is longer than a slow disk or an election takes.
+    /// </summary>
     public const int StalledTicks = 40;
 
     private volatile DiskFault _trouble;
@@ -26,7 +28,7 @@ internal sealed class DiskMonitor(ILogger logger)
             DiskFault.None => "",
             DiskFault.Full => "no space is left on its disk",
             DiskFault.Stalled => "its disk does not finish a write",
-            // A later version may know more.
+            // A member with a later release may report a fault that this one does not know.
             _ => "its disk cannot be written",
         };
 

@@ -20,6 +20,6 @@ internal interface IDiskState
     /// <summary>Whether a snapshot is about to shorten the log, or has just done so.</summary>
     bool IsMakingRoom => false;
 
-    /// <summary>The room on the disk. Safe for concurrent use.</summary>
+    /// <summary>The free bytes on the disk. Safe for concurrent use.</summary>
     long FreeBytes => long.MaxValue;
 }

@@ -6,9 +6,9 @@ internal enum MemoryAlarms : byte
 {
     None = 0,
 
-    /// <summary>Keys and messages of clients.</summary>
+    /// <summary>The node has no memory for more keys and messages of clients.</summary>
     Data = 0x40,
 
-    /// <summary>Replies to leases.</summary>
+    /// <summary>The node has no memory for more replies to leases, which command sessions keep for retries.</summary>
     Replies = 0x80,
 }

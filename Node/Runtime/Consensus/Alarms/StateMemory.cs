@@ -8,17 +8,23 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Consensus.Alarms;
 
 /// <summary>
-/// The memory that the state machines of a node use. A committed command cannot be refused, and would end all members together.
-/// So all nodes refuse commands that add data to the groups of a member with an alarm. Safe for concurrent use.
+/// Tracks the memory of a node's state machines, and raises an alarm before it runs out. A committed command cannot be refused, so it would
+/// exhaust all members at once. Therefore, all nodes refuse to propose commands that add data to a group in which any member has an alarm.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class StateMemory(MemoryBudget budget)
 {
     public const string OtherRefusal = "another member has no more memory; its log and its 'ww status' say what to do";
 
-    /// <summary>Bytes that frontiers leave for the log and the commands of a busy crawl.</summary>
+    /// <summary>
+    /// Bytes that the frontiers of crawls (their queues of URLs) must leave for the log and the commands of a busy crawl.
+    /// </summary>
     private const long CrawlReserveBytes = 128 << 20;
 
-    /// <summary>The eighths of the limit for frontiers at which clients are refused, so that they are the first.</summary>
+    /// <summary>
+    /// Clients are refused when crawls have used this many eighths of their memory limit, so that clients are stopped before the crawls
+    /// are.
+    /// </summary>
     private const int ClientsEighthsMax = 7;
 
     private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
@@ -26,10 +32,10 @@ internal sealed class StateMemory(MemoryBudget budget)
     private readonly long _clientsBytesMax = budget.ClientIndex;
     private readonly long _bytesMax = budget.Index;
 
-    // Frontiers can take a second third, less the reserve.
+    // The limit for the index together with the frontiers of crawls: twice the budget of the index, less the reserve.
     private readonly long _crawlBytesMax = Math.Clamp((2 * budget.Index) - CrawlReserveBytes, budget.Index, budget.State);
 
-    // Each group has a least share of the caches, and its own limit for replies. With many groups, these add up.
+    // Each group gets a minimum of cache, and has its own limit for replies. With many groups these add up, so the totals are limited too.
     private readonly long _heldBytesMax = budget.State;
     private readonly long _replyBytesMax = Math.Max(budget.Replies, QueueLimits.SessionBytesTotalMax);
     private readonly ChangeSignal _short = new();
@@ -38,7 +44,7 @@ internal sealed class StateMemory(MemoryBudget budget)
     private long _heldBytes;
     private long _replyBytes;
 
-    /// <summary>What clients cannot add.</summary>
+    /// <summary>The kinds of data that clients cannot add, because their memory is used up.</summary>
     public MemoryAlarms Alarms =>
         (Volatile.Read(ref _bytes) > _clientsBytesMax || HoldsTooMuch ? MemoryAlarms.Data : 0)
         | (Volatile.Read(ref _replyBytes) > _replyBytesMax ? MemoryAlarms.Replies : 0);
@@ -46,7 +52,7 @@ internal sealed class StateMemory(MemoryBudget budget)
     /// <summary>Whether there is an alarm.</summary>
     public bool IsShort => Alarms != MemoryAlarms.None;
 
-    /// <summary>Whether the cluster itself can add no data either.</summary>
+    /// <summary>Whether memory is so short that even internal commands, such as those of crawls, may not add data.</summary>
     public bool IsFull => Volatile.Read(ref _bytes) > _bytesMax || BytesWithCrawls > _crawlBytesMax;
 
     /// <summary>Why data is refused, and what to do.</summary>
@@ -60,7 +66,7 @@ internal sealed class StateMemory(MemoryBudget budget)
         : $"the node takes no more data: keys and the index of messages need a quarter of its memory ({_clientsBytesMax >> 20} MiB); "
             + "delete some, or give all nodes more memory";
 
-    /// <summary>The refusal while it applies; otherwise null.</summary>
+    /// <summary>The health condition for an alarm; null if there is none.</summary>
     public HealthCondition? Condition => IsShort ? new(ConditionKind.MemoryFull, default, Refusal) : null;
 
     private long BytesWithCrawls => Volatile.Read(ref _bytes) + Volatile.Read(ref _packedBytes);
@@ -69,10 +75,10 @@ internal sealed class StateMemory(MemoryBudget budget)
         Volatile.Read(ref _heldBytes) > _heldBytesMax
         || (Volatile.Read(ref _packedBytes) > 0 && BytesWithCrawls > _crawlBytesMax / 8 * ClientsEighthsMax);
 
-    /// <summary>Whether the frontiers of a machine are too large to be in memory beside those of a snapshot.</summary>
+    /// <summary>Whether a machine's crawl frontiers are so large that a snapshot cannot be loaded while they are still in memory.</summary>
     public bool LacksRoomBeside(MemoryUse use) => use.Packed > _crawlBytesMax / 4;
 
-    /// <summary>Refuses a client's command.</summary>
+    /// <summary>Refuses a client's command if there is an alarm.</summary>
     /// <param name="alarms">The alarms of all members that concern it.</param>
     /// <exception cref="WetwareException">There is one.</exception>
     public void RequireNone(MemoryAlarms alarms)

@@ -9,7 +9,9 @@ namespace Wetware.Host.Consensus.Membership;
 /// </summary>
 internal sealed class EarlyElection(GroupId group, RawNode node)
 {
-    /// <summary>The ticks of two nodes are out of phase by up to one.</summary>
+    /// <summary>
+    /// The ticks between the campaigns of two voters. One would not do, because the ticks of two nodes are out of phase by up to one.
+    /// </summary>
     private const int TicksPerRank = 2;
 
     private NodeId _leader;
@@ -17,7 +19,10 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
     private int _ticksLeft;
     private bool _isSecond;
 
-    /// <summary>A pre-vote of the last two ticks. It was ignored if this member had not noticed yet.</summary>
+    /// <summary>
+    /// The last request for a pre-vote, kept for two ticks. The core ignored it if this member still believed in the leader, so it is
+    /// replayed when the leader is reported down.
+    /// </summary>
     private (Message Request, int TicksLeft) _asked;
 
     /// <summary>Called with each request for a pre-vote.</summary>
@@ -26,7 +31,8 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
         _asked = (request, TicksPerRank);
         if (_ticksLeft > 0 && _isSecond && node.HardState.Term == _term && request.Index < node.LastIndex)
         {
-            // The first candidate lacks entries of this member, which need not wait for it.
+            // This member is second in turn, and has entries that the first candidate lacks. It cannot vote for that one, so it campaigns
+            // at once.
             _ticksLeft = 0;
             node.Campaign();
         }
@@ -49,7 +55,7 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
         node.ForgetLeader();
         if (rank == 0)
         {
-            // It tries again at the next tick, in case the others have not noticed yet.
+            // The first candidate campaigns at once, and again at the next tick in case the others have not noticed the crash yet.
             node.Campaign();
         }
         else if (_asked.TicksLeft > 0)
@@ -70,7 +76,7 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
 
         if (node.SoftState.Leader == _leader)
         {
-            // Its last messages can arrive after the report, over another connection.
+            // The last messages of the crashed leader can arrive after the report, over another connection, and make it the leader again.
             node.ForgetLeader();
         }
 

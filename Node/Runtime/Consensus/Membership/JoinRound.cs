@@ -18,7 +18,7 @@ internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, str
     /// <summary>Whether nodes answered, but none of them knows a leader.</summary>
     public bool IsUnled { get; init; }
 
-    /// <summary>Whether another node answered than the one that an address names.</summary>
+    /// <summary>Whether an address was answered by a different peer than the one that it names.</summary>
     public bool HasMetOther { get; init; }
 
     /// <summary>Whether the last answer has said that an operator removed this node.</summary>
@@ -29,7 +29,7 @@ internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, str
     /// <param name="isRemoved">Whether that is because an operator removed it.</param>
     public JoinRound Heard(string? why, bool isRemoved) => this with { IsHeard = true, Why = why, IsRemoved = isRemoved };
 
-    /// <summary>Adds a failed question.</summary>
+    /// <summary>Adds a node that could not be asked.</summary>
     public JoinRound Failed(WetwareException failure) =>
         this with
         {

@@ -19,12 +19,14 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
         var isFutile = log.Trouble == DiskFault.Full && members.Hindrance is not null;
         if (log.Trouble != DiskFault.None && !isFutile && node.SoftState.Role == Role.Leader)
         {
-            // A full disk can still remove data, so it is better than one that hangs.
+            // A leader with a full disk hands over only to a voter whose disk works, because it can at least still remove data. A leader
+            // whose disk hangs hands over to any voter.
             _ = TryLeave(log.Trouble == DiskFault.Full ? VoterHealth.Starved : VoterHealth.Unfit);
         }
         else if (members.Departure != Departure.None && node.SoftState.Role == Role.Leader && !node.IsChangingMembers)
         {
-            // Only another leader can take the vote of this one. A voter does not campaign before it has applied a change of members.
+            // A stopping leader cannot give away its own vote, so it hands over first. It waits for a change of members to end, because a
+            // voter does not campaign before it has applied that.
             _ = TryLeave(VoterHealth.Starved);
         }
     }
@@ -38,7 +40,8 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
             return false;
         }
 
-        // Directly after a check of the quorum, no voter counts as active. Then the next tick tries again.
+        // Right after a quorum check, the core counts no voter as active, so none is found. Then there is no backoff, and the next tick
+        // tries again.
         Transfer(healthMin);
         var ticks = members.Departure == Departure.None ? Limits.TransferTicks : Limits.StopTransferTicks;
         _backoff = (node.HardState.Term, node.Transferee == NodeId.None ? 0 : ticks);

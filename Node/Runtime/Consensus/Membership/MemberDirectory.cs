@@ -20,7 +20,7 @@ internal sealed class MemberDirectory
 {
     private readonly ConcurrentDictionary<NodeId, MemberInfo> _members = new();
 
-    /// <summary>In the order of their removal.</summary>
+    /// <summary>The members that an operator has removed, the oldest first.</summary>
     private volatile NodeId[] _retired = [];
     private volatile ulong[] _histories = [];
     private volatile Multiaddr[] _places = [];
@@ -55,7 +55,9 @@ internal sealed class MemberDirectory
     /// </summary>
     public ulong History => Histories is [var latest, ..] ? latest : 0;
 
-    /// <summary>The history, then those from which the group was recovered, the latest first. Empty for a node without a log.</summary>
+    /// <summary>
+    /// The ids of the current history and of those from which the group was recovered, the latest first. Empty for a node without a log.
+    /// </summary>
     public ImmutableArray<ulong> Histories
     {
         get => ImmutableCollectionsMarshal.AsImmutableArray(_histories);
@@ -63,8 +65,8 @@ internal sealed class MemberDirectory
     }
 
     /// <summary>
-    /// The addresses of voters that have left without an order, the latest last. A machine that lost its disk may listen there again, and
-    /// not know its cluster any more.
+    /// The addresses of former voters that no operator has removed, the newest last. A machine that has lost its disk may listen there
+    /// again without knowing its cluster, so the leader keeps contacting them.
     /// </summary>
     public IReadOnlyList<Multiaddr> Places => _places;
 
@@ -112,7 +114,8 @@ internal sealed class MemberDirectory
             }
             else if (named?.Node == single.NodeId)
             {
-                // Only an operator's removal names the removed member.
+                // A removal carries the member's data only if an operator has ordered it. Such a member is not admitted again
+                // automatically.
                 Retire(single.NodeId);
             }
         }
@@ -146,7 +149,9 @@ internal sealed class MemberDirectory
         Invariant.Check(!IsRetired(node));
     }
 
-    /// <summary>Removes the members that the configuration does not contain. The voters of its outgoing half remain.</summary>
+    /// <summary>
+    /// Removes the members that the configuration does not contain. During a joint configuration, the outgoing voters remain.
+    /// </summary>
     public void KeepOnly(ConfState members)
     {
         foreach (var node in _members.Keys.Order())
@@ -202,7 +207,7 @@ internal sealed class MemberDirectory
         all = all[sizeof(ulong)..];
         var body = ReadBlock(ref all);
         var retired = ReadNumbers(ref all);
-        // Earlier versions wrote no more than that.
+        // Snapshots of earlier releases end here, so the remaining lists are optional.
         var former = all.IsEmpty ? [] : ReadNumbers(ref all);
         var sites = all.IsEmpty ? default : ReadBlock(ref all);
         var terms = all.IsEmpty ? [] : ReadNumbers(ref all);
@@ -230,7 +235,7 @@ internal sealed class MemberDirectory
         Terms = new(terms);
     }
 
-    /// <summary>The number of bytes that <see cref="Save"/> wrote, from the first of them.</summary>
+    /// <summary>Returns the size of the output of <see cref="Save"/>, given its first four bytes.</summary>
     /// <exception cref="InvalidDataException">They are cut short.</exception>
     public static long SavedBytes(ReadOnlySpan<byte> start) =>
         BinaryPrimitives.TryReadUInt32LittleEndian(start, out var length)

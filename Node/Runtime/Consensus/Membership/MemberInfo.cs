@@ -14,7 +14,9 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
     // The number of bits of a member's number that come from its data folder.
     private const int FolderBits = 24;
 
-    /// <summary>Whether an operator has drained it. False below cluster level 8. An order that lets it vote again ends that.</summary>
+    /// <summary>
+    /// Whether an operator has drained the member. Always false below cluster level 8, and once an order has let the member vote again.
+    /// </summary>
     public bool IsDrained
     {
         get => field && !Votes;

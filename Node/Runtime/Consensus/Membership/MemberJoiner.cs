@@ -44,7 +44,7 @@ internal sealed class MemberJoiner(
     private static readonly TimeSpan s_refusedPauseMax = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// The number of rounds in which all answers come from nodes without a leader, before this is logged. A cluster elects one sooner.
+    /// After this many rounds in which no answering node knows a leader, that is logged. An ordinary election ends sooner.
     /// </summary>
     private const int UnledRoundsMax = 5;
 
@@ -65,7 +65,10 @@ internal sealed class MemberJoiner(
     /// <summary>The peers that answered at addresses without a peer id, so that each is logged once.</summary>
     private readonly ConcurrentDictionary<Multiaddr, PeerId> _unpinned = new();
 
-    /// <summary>Two reasons can alternate in every round, such as a timeout and a failed relay.</summary>
+    /// <summary>
+    /// Limits the log lines about failed joins. Skipping repeats is not enough, because two reasons can alternate, such as a timeout and a
+    /// failed relay.
+    /// </summary>
     private readonly LogThrottle _reasons = new(linesAtOnce: 5, secondsEach: 60, time);
     private bool _isVoteTold;
 
@@ -119,7 +122,8 @@ internal sealed class MemberJoiner(
             left = timeout - retry.Elapsed;
             var wait = retry.NextDelay();
             var isLast = !round.IsWorthWaiting || left <= wait;
-            // The gossip also meets a node that is not the one that an address names. This node must not join through it.
+            // Members may have found this node by gossip, and then it needs none of the addresses. That does not count if an address was
+            // answered by the wrong peer, through which this node must not join.
             if (!round.HasMetOther && await isExpected(isLast).ConfigureAwait(false))
             {
                 return;
@@ -127,7 +131,7 @@ internal sealed class MemberJoiner(
 
             if (isLast)
             {
-                // A peer that refused the connection may have started during that wait.
+                // One last attempt: a peer that refused the connection may have started while this node waited to be found.
                 if (
                     round is { IsWorthWaiting: false, HasMetOther: false }
                     && (await AskAsync(addresses, find, dialer.Timeout, cancellationToken).ConfigureAwait(false)).IsHeard
@@ -175,7 +179,7 @@ internal sealed class MemberJoiner(
 
             if (group.Departure != Departure.None)
             {
-                // A node that has just left must not ask to come back.
+                // A node that is stopping may just have been removed at its own request, and must not ask to be admitted again.
                 return;
             }
 
@@ -319,7 +323,10 @@ internal sealed class MemberJoiner(
 
     private bool IsMember => group.Status is var status && (status.Voters.Contains(self.Node) || status.Learners.Contains(self.Node));
 
-    /// <summary>Also returns where that node knows its leader to be. Gossip cannot tell a node that others do not reach.</summary>
+    /// <summary>
+    /// Asks one node to admit this one. Also returns the addresses that this node gives for its leader, because gossip does not reach a
+    /// node that others cannot connect to.
+    /// </summary>
     private async Task<(NodeId Leader, string? Note, bool IsRemoved, Multiaddr[] Named)> AskAtAsync(
         Dialer dialer,
         Multiaddr address,

@@ -31,7 +31,10 @@ internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger
     /// <summary>What a member has last said about its stop.</summary>
     public Departure DepartureOf(NodeId member) => member == node.Id ? _own : _departures.GetValueOrDefault(member);
 
-    /// <summary>Each answer repeats a departure, so a new leader learns it, and a restart ends it.</summary>
+    /// <summary>
+    /// Records whether a member says that it is stopping. Each of its answers repeats that, so a new leader learns it, and the first answer
+    /// after a restart clears it.
+    /// </summary>
     public void Hear(NodeId member, Departure departure)
     {
         if (departure != Departure.None && node.ConfState.Contains(member))

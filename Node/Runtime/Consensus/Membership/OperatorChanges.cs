@@ -153,7 +153,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             return Verdict.Refused($"member {voter} cannot lead: it is silent");
         }
 
-        // It would hand the leadership on at once.
+        // A member with a disk fault would transfer the leadership away again at once.
         if (quorum.FaultOf(voter) is not DiskFault.None and var fault)
         {
             return Verdict.Refused($"member {voter} cannot lead: {DiskMonitor.Describe(fault)}");
@@ -164,8 +164,8 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
     }
 
     /// <summary>
-    /// Marks the member, and then moves its vote to a spare. Without one, an even number of voters shrinks, because it tolerates no more
-    /// failures than one voter less. An odd number stays, and the order is done with the vote in its place.
+    /// Marks a member as drained, and then moves its vote to a spare. Without a spare, an even number of voters shrinks by one, which
+    /// tolerates as many failures. With an odd number, the member keeps its vote, and the order counts as done.
     /// </summary>
     private Verdict Drain(NodeId member)
     {
@@ -203,7 +203,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
         return Verdict.Done;
     }
 
-    /// <summary>Replicates the data of a member with a change that gives it the role that it has.</summary>
+    /// <summary>Replicates new data about a member, in a configuration change that leaves its role as it is.</summary>
     private Verdict Rewrite(MemberInfo member)
     {
         var role = node.ConfState.Voters.Contains(member.Node) ? ConfChangeType.AddNode : ConfChangeType.AddLearnerNode;
@@ -212,7 +212,8 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
 
     private Verdict TransferAway()
     {
-        // A refusal is final, so a voter also counts directly after a check of the quorum, when none is active.
+        // This uses IsUp and not the core's flag for recent activity, which is cleared at each quorum check. Otherwise, the order could be
+        // refused for good at just that moment.
         var next = LeadershipTransfer.ChooseSuccessor(node, quorum, plan.IsUp);
         if (next == NodeId.None)
         {

@@ -9,8 +9,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// Knows on the leader why it cannot commit, although most voters answer: their disks are full or hang, as they say in their answers to
-/// heartbeats. Owned by the loop, except for <see cref="Hindrance"/>.
+/// On the leader: detects that no majority can store commands although most voters answer, because their disks are full or hang. Members
+/// report that in their answers to heartbeats. Owned by the loop, except for <see cref="Hindrance"/>.
 /// </summary>
 /// <param name="group">The group.</param>
 /// <param name="node">The core.</param>
@@ -32,14 +32,14 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     /// <summary>Whether any member has said that its disk is full or hangs.</summary>
     public bool KnowsDiskFault => _troubles.Count > 0;
 
-    /// <summary>Whether a majority can store commands with the reserves of full disks.</summary>
+    /// <summary>Whether a majority can still store commands that remove data, using the reserve that a full disk keeps for them.</summary>
     public bool CanDrain => node.ConfState.Voters.Count(HasReserve) > node.ConfState.Voters.Length / 2;
 
-    /// <summary>Whether no majority has a reserve for acks any more.</summary>
+    /// <summary>Whether so many voters have used up their disk reserve that no majority can store even acks.</summary>
     public bool IsSpent =>
         node.ConfState.Voters.Count(voter => HasReserve(voter) && !_spent.Contains(voter)) <= node.ConfState.Voters.Length / 2;
 
-    /// <summary>Handles what a member says about its reserve.</summary>
+    /// <summary>Records whether a member has used up the part of its disk reserve that is for acks.</summary>
     public void HearSpent(NodeId member, bool isSpent) =>
         _ = isSpent && node.ConfState.Contains(member) ? _spent.Add(member) : _spent.Remove(member);
 
@@ -71,7 +71,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         : _starved.Contains(voter) ? VoterHealth.Starved
         : VoterHealth.Healthy;
 
-    /// <summary>Judges the voters.</summary>
+    /// <summary>Updates <see cref="Hindrance"/> from what the voters have reported, and logs a change.</summary>
     public void Tick()
     {
         if (node.SoftState.Role != Role.Leader)

@@ -30,7 +30,7 @@ internal sealed class ReachabilityProbe(
     /// <summary>After this many members have failed to connect, no more are asked.</summary>
     private const int FailuresMax = 3;
 
-    /// <summary>How long a member may take to answer. It tries for two seconds.</summary>
+    /// <summary>How long a member may take to answer. It first tries for two seconds to connect to this node.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
     /// <summary>The pause after a successful connection.</summary>
@@ -46,7 +46,7 @@ internal sealed class ReachabilityProbe(
     {
         while (true)
         {
-            // The leader checks a new node itself, and refuses it.
+            // A node that is not a member yet needs no probe: the leader checks its addresses when it asks to join.
             var isMember = group.Status is var status && (status.Voters.Contains(status.Node) || status.Learners.Contains(status.Node));
             var result = isMember ? await AskAsync(status, stop).ConfigureAwait(false) : new Reachability.Reached();
             if (result is not Reachability.Uncertain)

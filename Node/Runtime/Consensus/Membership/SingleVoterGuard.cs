@@ -35,7 +35,10 @@ internal sealed class SingleVoterGuard(
     private static readonly TimeSpan s_listening = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
 
-    /// <summary>A folder that was in use so recently is not an older copy: others could hardly join since then.</summary>
+    /// <summary>
+    /// A folder that was used by a single voter this recently is not treated as an old copy, because other nodes can hardly have joined
+    /// since.
+    /// </summary>
     private static readonly TimeSpan s_recent = s_interval * 3;
 
     /// <summary>Called on the loop when the member may lead.</summary>
@@ -77,7 +80,7 @@ internal sealed class SingleVoterGuard(
 
     private async Task<bool> MayLeadAsync(IEnumerable<Multiaddr> known, CancellationToken stop)
     {
-        // A leader that reaches this node changes its voters at any moment.
+        // Read before the wait, because a leader that reaches this node can change its voters at any moment.
         var wasAlone = IsAlone;
         var isOld = await IsContinuedAsync(known, stop).ConfigureAwait(false);
         if (!isOld && IsReachable && IsAlone && lastAlone() > s_recent)
@@ -117,8 +120,8 @@ internal sealed class SingleVoterGuard(
     }
 
     /// <summary>
-    /// Whether a node has committed something in the same group that this one lacks, with other voters. A removed member may still know
-    /// other voters, but has nothing new.
+    /// Whether the node at an address continues the same group with other voters, and has committed entries that this node lacks. The
+    /// second condition excludes a removed member, which still knows other voters but has nothing newer.
     /// </summary>
     private async Task<bool> ContinuesAsync(Multiaddr address, CancellationToken limit) =>
         (await PeerStatus.AskAsync(pool, address, limit).ConfigureAwait(false)).Exists(status =>

@@ -10,10 +10,14 @@ namespace Wetware.Host.Consensus.Membership;
 /// </summary>
 internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, QuorumMonitor quorum)
 {
-    // A learner must have the entry that added it. Then its node knows that it must keep the replica.
+    // The current configuration, and the applied index when it was first seen. A learner is promoted only when it has that index, and so
+    // the entry that added it. Then its node knows that it must keep the replica.
     private (ConfState? Members, LogIndex Applied) _seen;
 
-    /// <summary>Takes the next step towards some voters, the first of which is to lead, and some learners. Must be called on the loop.</summary>
+    /// <summary>
+    /// Takes the next step towards the wanted voters, the first of which should lead, and the wanted learners (spares). Must be called on
+    /// the loop.
+    /// </summary>
     /// <returns>The applied index once they are the only members. Otherwise, zero and what the leader waits for.</returns>
     public (LogIndex Index, string Note) Step(IReadOnlyList<MemberInfo> wanted, IReadOnlyList<MemberInfo> spares) =>
         Judge(wanted, spares) is { Kind: VerdictKind.Waits } verdict ? (LogIndex.Zero, verdict.Reason) : (node.Applied, "");
@@ -67,7 +71,11 @@ internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, Quor
             : Verdict.Waits($"no majority would be running without member {leaves}");
     }
 
-    /// <summary>The mark of a deleted replica takes the index after the last move. The new state must come after it.</summary>
+    /// <summary>Adds a learner, after an empty entry.</summary>
+    /// <remarks>
+    /// A node that deleted its replica when a move ended at index 50 has marked that with index 51, and ignores snapshots up to 51. With
+    /// the empty entry at 51, the change is at 52 or later, and so is the snapshot that the node gets.
+    /// </remarks>
     private Verdict AddLearner(MemberInfo member) =>
         node.Propose(ReadOnlyMemory<byte>.Empty) == StepResult.Ok
             ? Propose(MembershipPlanner.Change(ConfChangeType.AddLearnerNode, member.Node, member))

@@ -28,7 +28,7 @@ internal sealed class ClockMonitor(TimeProvider system, ILogger logger)
     {
         var zero = system.GetUtcNow().ToUnixTimeMilliseconds() - now;
         var jump = zero - _zero;
-        // Small differences are dropped each time, because clocks may drift for months.
+        // The reference is renewed at each call, so that months of slow drift do not add up to a jump.
         _zero = zero;
         if (Math.Abs(jump) >= JumpMillisecondsMin)
         {

@@ -11,8 +11,8 @@ namespace Wetware.Host.Consensus.Proposals;
 internal sealed class CommandClock(ulong zero)
 {
     /// <summary>
-    /// How far one heartbeat can set the clock back. A delayed heartbeat contains an old time, and costs at most this much. Clocks with
-    /// different speeds stay together, because they drift apart much less between two heartbeats.
+    /// The most milliseconds by which one heartbeat can set this clock back. So a delayed heartbeat, which contains an old time, does
+    /// little harm. A clock that runs too fast is still corrected, because it gains much less between two heartbeats.
     /// </summary>
     private const long CorrectionMillisecondsMax = 1;
 
@@ -51,7 +51,7 @@ internal sealed class CommandClock(ulong zero)
         _last = 0;
     }
 
-    /// <summary>Makes this time that of the group, because this member leads.</summary>
+    /// <summary>Called when this member leads. From then on, its time is the time of the group.</summary>
     public void Lead() => IsKnown = true;
 
     /// <summary>Handles the time of a voter that knows the time of the group.</summary>

@@ -6,8 +6,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// The completed proposals of one turn. Their waiters continue as their <see cref="Resumption"/> says. Batches are for the case in which a
-/// thousand single work items would cost more than the proposals. Filled by the loop.
+/// Resumes the callers of the proposals that one turn of the loop has completed, each as its <see cref="Resumption"/> says. Most are
+/// resumed in batches, because a thousand single work items would cost more than the proposals. Filled by the loop.
 /// </summary>
 /// <param name="guard">That of the node. After an exception in a batch, its other waiters would never continue.</param>
 internal sealed class Completions(Guard guard)
@@ -41,7 +41,8 @@ internal sealed class Completions(Guard guard)
     }
 
     /// <summary>
-    /// Called when a proposal has its outcome. It counts until the end of the turn, so that the shared counter is written less often.
+    /// Called when a proposal has its outcome. It still counts as pending until the end of the turn, so that the shared counter is written
+    /// only once.
     /// </summary>
     public void Ended() => _endedInTurn++;
 
@@ -61,7 +62,7 @@ internal sealed class Completions(Guard guard)
         }
     }
 
-    /// <summary>The turn is over.</summary>
+    /// <summary>Called at the end of a turn. Resumes the callers that still wait.</summary>
     public void Flush()
     {
         if (_endedInTurn > 0)

@@ -9,12 +9,16 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// Keeps the <see cref="ClockState"/> of a group true. Followers report their system's clocks, and the leader puts a command before all
-/// others when a majority disagrees with the state, or when the last command is old. Owned by the loop.
+/// Keeps track of how the replicated clock of a group relates to the calendar (<see cref="ClockState"/>). Followers report their system
+/// clocks. The leader proposes a command with the current date, ahead of all others, when a majority disagrees with the recorded date, or
+/// when the last command is old. Owned by the loop.
 /// </summary>
 internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClock clock, DatePolicy policy)
 {
-    /// <summary>The longest time without a command, so that a quiet cluster is not taken for a stopped one.</summary>
+    /// <summary>
+    /// After this long without a command, the leader records the date. Otherwise, the next command would mistake the idle time for
+    /// downtime.
+    /// </summary>
     public const ulong QuietMillisecondsMax = 60 * 60 * 1000;
 
     private const long TimeoutMilliseconds = 10_000;
@@ -25,7 +29,7 @@ internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClo
     private long _ownZero;
     private Proposal? _pending;
 
-    /// <summary>As of the last tick. Safe for concurrent use.</summary>
+    /// <summary>The recorded date and the skew of this node's system clock, as of the last tick. Safe for concurrent use.</summary>
     public ClockReading Reading { get; private set; } = new(default, Skew: 0);
 
     public ulong SystemTime(long now) => policy.SystemZero() + (ulong)now;
@@ -49,7 +53,9 @@ internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClo
         }
     }
 
-    /// <summary>On the leader: the command that must be the next; null if none is needed.</summary>
+    /// <summary>
+    /// On the leader: returns a proposal that records the date and must precede all other commands; null if none is needed.
+    /// </summary>
     /// <param name="time">Its stamp.</param>
     /// <param name="now">The time on the loop's clock.</param>
     /// <param name="isUrgent">Whether other commands are about to follow, so that it cannot wait for a replay or for reports.</param>
@@ -70,7 +76,8 @@ internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClo
         var state = machine.Dates;
         var expected = (long)(time - state.Offset) - now;
 
-        // Without a majority, only an earlier date counts: it delays messages until the reports correct it, and loses nothing.
+        // Until a majority has reported, the leader's own clock may only move the date back. A date that is too early delays messages until
+        // the reports correct it, whereas one that is too late could expire them.
         var zero = Agreed(expected) ?? (isUrgent ? Math.Min(expected, _ownZero) : expected);
         var date = (ulong)Math.Max(1, (isReplaying ? _ownZero : zero) + now);
         return _pending =
@@ -79,7 +86,9 @@ internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClo
                 : null;
     }
 
-    /// <summary>If this clock was set, the others have probably been too.</summary>
+    /// <summary>
+    /// Forgets the followers' clocks in a new term, and after this node's clock was set, because theirs were probably set too.
+    /// </summary>
     private void ForgetOutdated()
     {
         var own = (long)policy.SystemZero();
@@ -93,7 +102,10 @@ internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClo
         _ownZero = own;
     }
 
-    /// <summary>Moves an expectation as far as a majority of the voters demands; null if no majority has reported.</summary>
+    /// <summary>
+    /// Corrects the expected system time at the start of the loop's clock, but only as far as a majority of the voters agrees. Returns null
+    /// if no majority has reported.
+    /// </summary>
     private long? Agreed(long expected)
     {
         var voters = node.ConfState.Voters;

@@ -16,10 +16,12 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     /// <summary>Bytes that stay free for votes and terms.</summary>
     private const long VoteBytes = 256 << 10;
 
-    /// <summary>Bytes that acks leave, so that a queue can still be purged.</summary>
+    /// <summary>The last bytes of the reserve, which acks may not use, so that a queue can still be purged.</summary>
     private const long ClearBytes = 2 << 20;
 
-    /// <summary>Whether the leader takes no command that adds data. Then its followers can use their reserves.</summary>
+    /// <summary>
+    /// Whether the leader refuses commands that add data. Only then may a follower with a full disk write entries to its reserve.
+    /// </summary>
     public bool IsNeeded { get; set; }
 
     /// <summary>Whether another member has no memory for more data.</summary>
@@ -28,12 +30,12 @@ internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState
     /// <inheritdoc cref="Transport.MemberHints.ReserveSpent"/>
     public bool IsSpent => log.Trouble == DiskFault.Full && log.ReserveBytes <= ClearBytes;
 
-    /// <summary>Whether any command may be refused.</summary>
+    /// <summary>Whether some commands must be refused, because a disk is full or hangs, or memory is short.</summary>
     public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance is not null || MemoryRefusal is not null;
 
     private string? MemoryRefusal => machine.MemoryRefusal ?? (IsFollowerFull ? StateMemory.OtherRefusal : null);
 
-    /// <summary>Whether its refusals are for lack of room, and not for a disk that hangs.</summary>
+    /// <summary>Whether commands are refused for lack of room, and not because a disk hangs.</summary>
     public bool IsFull => log.Trouble == DiskFault.None ? members.Hindrance is null || members.CanDrain : log.Trouble == DiskFault.Full;
 
     /// <summary>Why a command is refused while the reserve is in use; null if it is not.</summary>

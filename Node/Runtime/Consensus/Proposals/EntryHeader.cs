@@ -33,7 +33,7 @@ internal readonly record struct EntryHeader(ulong Process, ulong Number)
     /// <summary>Writes the time into a payload, which is complete then.</summary>
     public static void Stamp(Span<byte> payload, ulong time) => BinaryPrimitives.WriteUInt64LittleEndian(payload[16..], time);
 
-    /// <summary>Writes all but the time.</summary>
+    /// <summary>Writes the process and the number into a payload. <see cref="Stamp"/> adds the time.</summary>
     public void Write(Span<byte> payload)
     {
         BinaryPrimitives.WriteUInt64LittleEndian(payload, Process);

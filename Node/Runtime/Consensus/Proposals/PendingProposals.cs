@@ -80,7 +80,7 @@ internal sealed class PendingProposals
             return;
         }
 
-        // Later proposals may have shorter timeouts.
+        // The queue is ordered by index and not by deadline, so all proposals are checked.
         _nextDeadline = long.MaxValue;
         foreach (var proposal in _waiting)
         {

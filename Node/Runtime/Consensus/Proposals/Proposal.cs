@@ -14,7 +14,7 @@ internal sealed class Proposal : Completion<Outcome>
     private Recipient _recipient;
     private int _holders;
 
-    /// <summary>For the pool.</summary>
+    /// <summary>Creates an empty proposal. Only the pool calls this.</summary>
     public Proposal() { }
 
     /// <param name="payload">Room for the header, and the command.</param>

@@ -8,7 +8,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// <summary>The proposals that have arrived since the last append. They are appended to the log together, or not at all.</summary>
 internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve, EntryMemory memory)
 {
-    /// <summary>Bytes of commands from which on they do not wait for more: they take longer to write than a sync.</summary>
+    /// <summary>Commands of this many bytes are proposed without waiting for more, because writing them takes longer than a sync.</summary>
     private const int GatheredBytesMax = 64 << 10;
 
     private readonly List<Proposal> _arrived = [];
@@ -17,7 +17,10 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
 
     public bool IsEmpty => _arrived.Count == 0;
 
-    /// <summary>Whether earlier entries are being replicated, and these are too few to be worth packets and syncs of their own.</summary>
+    /// <summary>
+    /// Whether the batch should wait until the earlier entries are committed, because it is too small to be worth its own packets and
+    /// syncs.
+    /// </summary>
     public bool CanWaitForCommit =>
         _bytes < GatheredBytesMax && node.SoftState.Role == Role.Leader && node.HardState.Commit < node.LastIndex;
 
@@ -30,7 +33,9 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
     /// <summary>Adds a command that must precede the others.</summary>
     public void Prepend(Proposal proposal) => _arrived.Insert(0, proposal);
 
-    /// <summary>Proposes them. Those that are not accepted are dropped, and never applied.</summary>
+    /// <summary>
+    /// Appends the waiting proposals to the log. Those that the core does not accept end as dropped, and are never applied.
+    /// </summary>
     /// <param name="time">What all of them are stamped with.</param>
     /// <param name="refusal">Why this member serves no client; null if it does.</param>
     public void Propose(ulong time, HealthCondition? refusal)
@@ -49,7 +54,7 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
             return;
         }
 
-        // The group may have lost its leader while it slept.
+        // An idle group sends no heartbeats, so it may have lost its leader unnoticed. Waking it finds that out.
         node.Wake();
         var batch = node.SoftState.Role == Role.Leader ? Fill(time) : default;
         var isTaken = !batch.IsEmpty && node.Propose(batch) == StepResult.Ok;
@@ -73,7 +78,7 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
         batch.Span.Clear();
     }
 
-    /// <summary>Ends all of them with one outcome.</summary>
+    /// <summary>Ends all waiting proposals with the same outcome.</summary>
     public void End(in Outcome outcome)
     {
         foreach (var proposal in _arrived)

@@ -10,7 +10,7 @@ internal sealed class LinearizableRead : PendingRead
     /// <param name="deadline">When to stop waiting, in milliseconds of the loop's clock.</param>
     public LinearizableRead(long deadline) => Deadline = deadline;
 
-    /// <summary>An action to run on the loop at that moment, before <see cref="Done"/> completes.</summary>
+    /// <summary>An action to run on the loop at the moment when the state can be read, before <see cref="Done"/> completes.</summary>
     public Action? OnLoop { get; init; }
 
     public Task<LogIndex> Done => _done.Task;

@@ -11,7 +11,7 @@ internal abstract class PendingRead
     /// <summary>When to ask again, because an answer may never arrive.</summary>
     public long AskAgain { get; set; }
 
-    /// <summary>The leader at the last request. That is lost if there was none, or if there is another now.</summary>
+    /// <summary>The leader at the time of the last request for a read index. If the leader changes, the request is repeated.</summary>
     public NodeId Leader { get; set; }
 
     /// <summary>The number of the last request.</summary>

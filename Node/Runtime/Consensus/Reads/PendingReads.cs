@@ -20,7 +20,7 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
         Send(read, now);
     }
 
-    /// <summary>Handles the leader's answers. An answer confirms every read that was requested no later.</summary>
+    /// <summary>Handles the leader's answers. Each gives a read index to the read whose last request has its number.</summary>
     public void Confirm(ReadOnlySpan<ReadState> states)
     {
         foreach (var state in states)
@@ -42,7 +42,7 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
             var read = _waiting[i];
             if (read.Index != LogIndex.Zero && read.Index <= applied)
             {
-                // If its action throws, the loop ends, and must still find the read to fail it.
+                // The read is removed only afterwards. If its action throws, the loop ends, and must still find the read to fail it.
                 read.Complete();
                 _waiting.RemoveAt(i);
             }

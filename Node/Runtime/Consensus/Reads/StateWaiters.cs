@@ -12,7 +12,7 @@ internal sealed class StateWaiters
     private int _count;
     private int _linger;
 
-    /// <summary>Whether the owner of the state reports its requests. Until then, some may always wait.</summary>
+    /// <summary>Whether requests are counted at all. Until this is set, <see cref="IsEmpty"/> assumes that some are waiting.</summary>
     public bool IsCounted { get; set; }
 
     /// <summary>Whether no request waits, or has waited a moment ago.</summary>

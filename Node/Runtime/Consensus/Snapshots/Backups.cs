@@ -106,6 +106,9 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
     private RaftGroup Find(GroupId id) =>
         loop.Find(id) ?? throw new WetwareException(FailureReason.NotFound, $"this node has no group {id}");
 
-    /// <summary>One backup opens a copy of every group, so those of the other groups are counted apart.</summary>
+    /// <summary>
+    /// The counter of open copies for a group. One backup opens a copy of every group, so the placement groups have a counter and a limit
+    /// apart from the first group.
+    /// </summary>
     private ref int CountOf(GroupId id) => ref id == GroupInfo.First ? ref _open : ref _openParts;
 }

@@ -20,7 +20,7 @@ internal sealed record CapturedState(SnapshotMetadata Metadata, ReadOnlyMemory<b
     /// <summary>The part of the state that the snapshot writes to its own file.</summary>
     public required long OwnBytes { get; init; }
 
-    /// <summary>Can be called on any thread.</summary>
+    /// <summary>Writes the members and then the state. Can be called on any thread.</summary>
     public void WriteTo(IBufferWriter<byte> output)
     {
         output.Write(Members.Span);

@@ -7,7 +7,9 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// <param name="node">The consensus of this member.</param>
 internal sealed class CatchUpRetention(RawNode node)
 {
-    /// <summary>Ticks for which a silent member counts: a minute at the default tick, which is enough for a restart.</summary>
+    /// <summary>
+    /// Ticks for which entries are kept for a silent member: a minute at the default tick, which is enough for a restart.
+    /// </summary>
     private const int PatienceTicks = 1_200;
 
     private readonly Dictionary<NodeId, long> _heardAt = [];

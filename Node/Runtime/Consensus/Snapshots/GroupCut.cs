@@ -3,7 +3,8 @@ using Wetware.Core;
 namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>
-/// A leader's part in a consistent cut: it pauses its group, and captures the state once all groups have paused. Owned by the loop.
+/// A leader's part in a backup that shows all groups at one moment (a consistent cut). It pauses its group, and captures the state once all
+/// groups have paused. Owned by the loop.
 /// </summary>
 /// <remarks>
 /// Let T be the moment at which the last group has paused. A linearizable read after T shows that the state has every entry that was
@@ -41,7 +42,7 @@ internal sealed class GroupCut(RaftGroup group)
     /// <summary>Completes when the captured state is the latest snapshot, or with false if it will not be.</summary>
     public Task<bool> Stored => _stored.Task;
 
-    /// <summary>Keeps further snapshots from starting, and says whether the last one is written.</summary>
+    /// <summary>Keeps further snapshots from starting. Returns true once no earlier snapshot is still being written.</summary>
     public bool Reserve()
     {
         if (_step == Step.New)

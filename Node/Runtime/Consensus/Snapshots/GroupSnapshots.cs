@@ -76,7 +76,9 @@ internal sealed class GroupSnapshots(
     // deletes its replica at index 50, and gets the group back at 60. It ignores a snapshot at 40, which is from before it left.
     private ConfState? _members = node.ConfState;
 
-    /// <summary>How far the next snapshot has come. Invariant: there is at most one, because a machine allows one capture at a time.</summary>
+    /// <summary>
+    /// How far the next snapshot has come. Invariant: there is at most one, because a machine allows one capture at a time.
+    /// </summary>
     private enum Stage
     {
         /// <summary>No snapshot is in progress.</summary>
@@ -426,7 +428,8 @@ internal sealed class GroupSnapshots(
                 _isRenewing = false;
                 if (_applied != stored.Metadata.Index || IsStoring)
                 {
-                    // The state has changed in the meantime. There will be another opportunity.
+                    // An entry was applied or a snapshot has begun during the load, so the loaded state is dropped. A later tick tries
+                    // again.
                     return;
                 }
 

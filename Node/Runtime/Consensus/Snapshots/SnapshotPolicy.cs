@@ -18,16 +18,23 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// <summary>The interval at which the activity of the group is checked, in ticks.</summary>
     private const int WindowTicks = 200;
 
-    /// <summary>The number of entries in that time that do not count as activity, because leases and clocks always continue.</summary>
+    /// <summary>
+    /// A group with at most this many entries in a window still counts as idle, because lease renewals and clock commands never stop.
+    /// </summary>
     private const ulong RestEntriesMax = 1_000;
 
-    /// <summary>The size that counts for a shrinking state falls by one part in so many at each sample, and halves in three minutes.</summary>
+    /// <summary>
+    /// While a state shrinks, the policy assumes a size that falls slowly: by 1/512 at each sample, which halves it in three minutes.
+    /// </summary>
     private const int DecayShare = 512;
 
-    /// <summary>Samples without a decrease, after which the real size counts again.</summary>
+    /// <summary>After this many samples in which the state has not shrunk, the policy uses its real size again.</summary>
     private const int SteadySamples = 3;
 
-    /// <summary>For each <see cref="Rank"/>, a large state counts one part in so many more.</summary>
+    /// <summary>
+    /// A large state counts as an eighth larger for each step of <see cref="Rank"/>, so that the voters take their snapshots at different
+    /// times.
+    /// </summary>
     private const int StaggerShare = 8;
 
     private long _sampledBytes;
@@ -40,8 +47,8 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     public bool IsAtRest { get; private set; }
 
     /// <summary>
-    /// Whether a snapshot may be taken only because the group is idle. There is one for each window, or a light load, and the start of a
-    /// heavy one, would cause one after another.
+    /// Whether a snapshot may be taken just because the group is idle. At most one is allowed in each window of ticks. Otherwise, a light
+    /// load, or the start of a heavy one, would cause one snapshot after another.
     /// </summary>
     public bool AllowsIdleSnapshot { get; private set; }
 
@@ -68,8 +75,8 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     }
 
     /// <summary>
-    /// Takes the size of the state, at a fixed interval. While it drains, most of a snapshot would be garbage at once, and writing it would
-    /// delay the syncs of clients.
+    /// Records the size of the state; called at a fixed interval. Snapshots are put off while the state shrinks: most of one would be
+    /// garbage at once, and writing it would delay the syncs of clients.
     /// </summary>
     public void Sample(long stateBytes)
     {
@@ -96,7 +103,8 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
             && (
                 (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
                 || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
-                // A busy group gives the disk back too, although acks and purges add little to its log.
+                // The state has shrunk far below its last snapshot. Acks and purges add little to the log, so the rules above would not
+                // free that disk space.
                 || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
                 || (AllowsIdleSnapshot && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
             );
@@ -109,6 +117,9 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
         return new(entriesMax / 4, Math.Max(least, Cost(stateBytes)) / 4) { NeededBytes = Math.Max(least, stateBytes) * 4 };
     }
 
-    /// <summary>Bytes of log that are worth a snapshot.</summary>
+    /// <summary>
+    /// The size of log that justifies a snapshot: the size of the state, in which payloads that are not written again count only up to a
+    /// limit.
+    /// </summary>
     private long Cost(long stateBytes) => stateBytes - Math.Max(0, SharedBytes - Limits.LogBytesForSharedMax);
 }

@@ -4,8 +4,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>
-/// The rate that all transfers of snapshots on a node share. After a pause, a tenth of a second's worth is sent at once, or one part if
-/// that is more. Not safe for concurrent use.
+/// Limits the rate of all snapshot transfers of a node together. After a pause, it allows a burst of a tenth of a second's bytes, or one
+/// chunk if that is more. Not safe for concurrent use.
 /// </summary>
 internal sealed class SnapshotRate
 {

@@ -14,7 +14,9 @@ internal sealed class DigestHistory
     private LogIndex _last;
     private int _count;
 
-    /// <summary>Records the state after an entry, or after a snapshot, which ends the history before it.</summary>
+    /// <summary>
+    /// Records the digest after an entry or a snapshot. If the index does not follow the last one, the earlier digests are forgotten.
+    /// </summary>
     public void Add(LogIndex index, Term term, ulong digest)
     {
         _count = index == _last.Next ? _count : 0;

@@ -34,22 +34,26 @@ internal interface IStateMachine
     /// <summary>What clients cannot add for lack of memory on this node. Safe for concurrent use.</summary>
     MemoryAlarms Alarms => MemoryAlarms.None;
 
-    /// <summary>Whether a part of it is younger than the last command that has set the date.</summary>
+    /// <summary>
+    /// Whether a part of the state, such as a new machine of the application, has not yet received a command with the calendar date.
+    /// </summary>
     bool LacksDate => false;
 
-    /// <summary>Why the cluster itself can add no data either; null if it can.</summary>
+    /// <summary>Why memory is too short even for internal commands that add data; null if it is not.</summary>
     string? MemoryRefusal => null;
 
     /// <summary>The latest time of a command that was applied, also before the snapshot that the state comes from.</summary>
     ulong Clock => 0;
 
-    /// <summary>How that clock relates to the calendar.</summary>
+    /// <summary>How <see cref="Clock"/> relates to the calendar date.</summary>
     Queue.ClockState Dates => default;
 
-    /// <summary>Whether much of what it was given still waits for another thread. Then further entries wait in the log.</summary>
+    /// <summary>Whether many applied entries still wait for another thread to process them. Further entries then wait in the log.</summary>
     bool IsBacklogged => false;
 
-    /// <summary>Counts the work that the sizes of commands do not show, in items such as a timer or a purged message.</summary>
+    /// <summary>
+    /// A running count of work that the size of a command does not show, in items such as a fired timer or a purged message.
+    /// </summary>
     long Work => 0;
 
     /// <summary>Applies a committed command.</summary>
@@ -59,14 +63,16 @@ internal interface IStateMachine
     /// <param name="reply">Receives the answer.</param>
     void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply);
 
-    /// <summary>The same with all that the replica knows about the command, which can save work.</summary>
+    /// <summary>
+    /// Applies a committed command, given also where its bytes are stored and whether a caller waits for the reply. Both can save work.
+    /// </summary>
     void Apply(in Queue.CommittedCommand command, IBufferWriter<byte> reply) =>
         Apply(command.Index, command.Time, command.Bytes.Span, reply);
 
     /// <inheritdoc cref="Queue.QueueMachine.Prefetch"/>
     Queue.Storage.ColdRead[] Prefetch(in Queue.CommittedCommand command) => [];
 
-    /// <summary>What a command does for a full disk.</summary>
+    /// <summary>Whether a command adds or removes data. That decides whether a full disk still takes it.</summary>
     SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => SpaceEffect.Fills;
 
     /// <summary>Answers a query on the current state, without changing it.</summary>
@@ -82,7 +88,10 @@ internal interface IStateMachine
     /// </summary>
     IStateCapture Capture();
 
-    /// <summary>Like <see cref="Capture"/>, for a backup, a new member or an idle group. It need not be smaller than the log.</summary>
+    /// <summary>
+    /// Like <see cref="Capture"/>, for a snapshot that is taken before the log is long: for a backup, a new member or an idle group. The
+    /// result need not be smaller than the log.
+    /// </summary>
     IStateCapture CaptureEarly() => Capture();
 
     /// <summary>Reads a stored state on any thread, while the machine continues with its own.</summary>
@@ -91,10 +100,10 @@ internal interface IStateMachine
     /// <exception cref="InvalidDataException">The bytes are not an intact snapshot.</exception>
     Action Load(IStoredBytes snapshot);
 
-    /// <summary>Reads a stored state on any thread, and forgets it.</summary>
+    /// <summary>Checks that a stored state can be loaded, without using it. Can be called on any thread.</summary>
     /// <exception cref="InvalidDataException">The bytes are not an intact snapshot.</exception>
     void Check(IStoredBytes snapshot) => _ = Load(snapshot);
 
-    /// <summary>Frees memory for a snapshot that is certain to replace the state. No command follows.</summary>
+    /// <summary>Frees memory before a snapshot is loaded that is certain to replace the state. No command is applied in between.</summary>
     void MakeRoom() { }
 }

@@ -15,10 +15,15 @@ internal sealed class EntryMemory
 
     private const int ChunkBytes = 32 << 10;
 
-    /// <summary>Smaller arrays are copied together, so that the number of chunks stays low.</summary>
+    /// <summary>
+    /// Arrays with fewer bytes are copied into a shared chunk instead of being taken over, so that the number of chunks stays low.
+    /// </summary>
     private const int AdoptedBytesMin = 4 << 10;
 
-    /// <summary>Bytes of chunks that wait for their reuse. Beyond it, the group is far behind, and the oldest become garbage.</summary>
+    /// <summary>
+    /// The most bytes of full chunks that wait to be reused. A group that is far behind exceeds it, and leaves the oldest chunks to the
+    /// garbage collector.
+    /// </summary>
     private const long WaitingBytesMax = 16 << 20;
 
     private readonly Queue<(byte[] Bytes, LogIndex Last)> _full = new();
@@ -31,7 +36,10 @@ internal sealed class EntryMemory
 
     public bool HasFullChunks => _full.Count > 0;
 
-    /// <summary>Whether the payload of an entry can be in reused memory. The members keep the payloads of their changes.</summary>
+    /// <summary>
+    /// Whether the payload of an entry can be in reused memory. That of a configuration change cannot, because it is kept after it was
+    /// applied.
+    /// </summary>
     public static bool IsReused(in Entry entry) => entry is { Type: EntryType.Normal, Data.Length: > 0 and <= PayloadBytesMax };
 
     /// <summary>Memory of undefined content for the payload of the entry at an index.</summary>
@@ -52,7 +60,10 @@ internal sealed class EntryMemory
         return _open.AsMemory(_used - bytes, bytes);
     }
 
-    /// <summary>Makes the payloads of received entries last: adopts their array as a chunk, or replaces them by copies.</summary>
+    /// <summary>
+    /// Keeps the payloads of received entries valid after their message is gone: takes over their array if it is large, and copies them
+    /// otherwise.
+    /// </summary>
     /// <param name="entries">The entries.</param>
     /// <param name="payloads">The array from <see cref="ByteArrays"/> that holds their payloads. Empty afterwards if it was adopted.</param>
     public void Keep(Span<Entry> entries, ref byte[] payloads)

@@ -34,7 +34,10 @@ internal sealed class FolderLevel
     /// <summary>Marks a log that is about to receive a state of a level.</summary>
     public static void Mark(WriteAheadLog log, int level) => log.RaiseFormat(level + FormatOffset);
 
-    /// <summary>From now on, releases below a level can neither open the folder nor log in as nodes. Returns when that is durable.</summary>
+    /// <summary>
+    /// Raises the level that the folder requires. Releases below it can then neither open the folder nor log in as nodes. Returns when that
+    /// is durable.
+    /// </summary>
     /// <exception cref="UnsupportedLevelException">This release does not support the level.</exception>
     /// <exception cref="IOException">The disk has failed.</exception>
     public void Raise(int level)
@@ -48,7 +51,10 @@ internal sealed class FolderLevel
         }
     }
 
-    /// <summary>Calls <see cref="StoredMetadata.Repair"/>, which must not write an old format while the level is raised.</summary>
+    /// <summary>
+    /// Calls <see cref="StoredMetadata.Repair"/> under the lock. Otherwise, it could write the old format number while the level is being
+    /// raised.
+    /// </summary>
     public bool Repair(StoredMetadata piece)
     {
         lock (_lock)

@@ -24,8 +24,8 @@ internal interface ILogWriter : IDiskState
     void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then);
 
     /// <summary>
-    /// Makes a stored snapshot of this node's own state the one for other members, and removes the log before it, except for <paramref
-    /// name="keep"/>.
+    /// Makes a stored snapshot of this node's own state the one that is sent to other members, and removes the log before it, except for
+    /// <paramref name="keep"/>.
     /// </summary>
     /// <returns>Whether it is in use. A leader's newer one may be in use instead.</returns>
     bool Offer(GroupId group, Snapshot stored, LogRetention keep);
@@ -33,10 +33,15 @@ internal interface ILogWriter : IDiskState
     /// <summary>The size of a group's entries in the log, in bytes.</summary>
     long BytesOf(GroupId group);
 
-    /// <summary>The first entry of a group whose payload the log may still refer to. By default, it keeps all.</summary>
+    /// <summary>
+    /// The first entry of a group whose payload the log may still hold in memory by reference. The default, zero, means all entries.
+    /// </summary>
     LogIndex FirstCached(GroupId group) => LogIndex.Zero;
 
-    /// <summary>Where the payload of an entry lies, if it is durable and files of payloads can refer to it.</summary>
+    /// <summary>
+    /// The position of an entry's payload on the disk, so that the state can refer to it instead of copying it. The default value if the
+    /// entry is not durable or cannot be referred to.
+    /// </summary>
     LogPosition PositionOf(GroupId group, LogIndex index) => default;
 
     /// <summary>Reads a stored snapshot, before the loop has started.</summary>

@@ -13,7 +13,7 @@ internal sealed class StoredState(SnapshotReader reader, ILogger logger) : IStor
 {
     private static readonly TimeSpan s_progressEvery = TimeSpan.FromSeconds(2);
 
-    // The reader has one buffer.
+    // Reads are serialized, because the reader has only one buffer.
     private readonly Lock _gate = new();
     private long _told = Stopwatch.GetTimestamp();
     private bool _isLoaded;

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Consensus.Storage;
 
-/// <summary>Stored bytes without their start.</summary>
+/// <summary>A view of stored bytes that leaves out a number of bytes at their start.</summary>
 /// <param name="all">The bytes. Disposed of with this.</param>
 /// <param name="from">The number of bytes that are left out.</param>
 internal sealed class StoredTail(IStoredBytes all, long from) : IStoredBytes

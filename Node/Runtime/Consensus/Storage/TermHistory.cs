@@ -9,7 +9,9 @@ namespace Wetware.Host.Consensus.Storage;
 /// <param name="numbers">The first index and the term of each, the latest last.</param>
 internal sealed class TermHistory(ulong[] numbers)
 {
-    /// <summary>Terms that are kept. A member that has missed more elections takes a snapshot without a comparison.</summary>
+    /// <summary>
+    /// The most terms that are kept. A member that has missed more elections installs a snapshot without comparing it with its own entries.
+    /// </summary>
     private const int TermsMax = 256;
 
     public IReadOnlyList<ulong> Numbers => numbers;

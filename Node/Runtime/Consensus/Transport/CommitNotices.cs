@@ -9,7 +9,9 @@ namespace Wetware.Host.Consensus.Transport;
 /// </summary>
 internal sealed class CommitNotices(GroupId group, IPeerLinks links)
 {
-    /// <summary>Notices in two ticks from which on the leader is busy, so that another append will follow soon.</summary>
+    /// <summary>
+    /// With more than this many commit notices in two ticks, the leader counts as busy: another append will soon carry the commit index.
+    /// </summary>
     private const int BusyNotices = 32;
 
     private readonly HashSet<NodeId> _patient = [];
@@ -17,7 +19,9 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links)
     private int _inThisTick;
     private int _inLastTick;
 
-    /// <summary>Whether commits follow each other so closely that waiting for the next costs little. Ends two ticks after the last.</summary>
+    /// <summary>
+    /// Whether commits follow each other so closely that waiting for the next costs little. False again two ticks after the last one.
+    /// </summary>
     public bool IsBusy => _inThisTick + _inLastTick > BusyNotices;
 
     /// <summary>Handles the hints of a follower's answer.</summary>
@@ -57,7 +61,8 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links)
         _held.Clear();
         if (_inLastTick == 0)
         {
-            // Members that have left must not stay here. The others repeat their hints.
+            // The set is cleared when the group is idle, so that members that have left do not stay in it. The others repeat their hint in
+            // each answer.
             _patient.Clear();
         }
     }

@@ -2,7 +2,9 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Consensus.Transport;
 
-/// <summary>The two bits of <see cref="MemberHints"/> that carry a departure.</summary>
+/// <summary>
+/// Converts between a <see cref="Departure"/>, which says how a member is stopping, and its two bits in <see cref="MemberHints"/>.
+/// </summary>
 internal static class DepartureHints
 {
     private const int Shift = 2;

@@ -16,7 +16,8 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long both must be heard. Messages of a process that has ended may arrive later than those of the next one, but not for so long.
+    /// How long two processes of one member must both be heard before one is stopped. Messages of a process that has ended may arrive after
+    /// those of its successor, but not for so long.
     /// </summary>
     public static readonly TimeSpan Proof = TimeSpan.FromSeconds(3);
 
@@ -107,7 +108,8 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
             Invariant.Check(process != run.Process);
             if (process < run.Process)
             {
-                // The older one was heard later here. From now on, the other one is the rival.
+                // This process started earlier, although it was heard second. It takes the member's place, and the other one is told to
+                // stop.
                 _runs[member] = new Run(process, now) { Rival = run.Process, RivalSince = run.RivalSince };
                 return true;
             }
@@ -122,7 +124,7 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
         );
     }
 
-    /// <summary>Members come and go, so the one that has been silent for the longest time makes room.</summary>
+    /// <summary>Bounds the table as members come and go, by removing the one that has been silent for the longest time.</summary>
     private void Forget()
     {
         if (_runs.Count > Raft.Limits.MembersMax)

@@ -1,18 +1,20 @@
 namespace Wetware.Host.Consensus.Transport;
 
-/// <summary>What a follower tells its leader with each answer, and a leader with each heartbeat. Release 0.1.0 sets none, and ignores all.</summary>
+/// <summary>
+/// Flags that a follower sends with each answer, and a leader with each heartbeat. Release 0.1.0 sets none, and ignores all.
+/// </summary>
 [Flags]
 internal enum MemberHints : byte
 {
     None = 0,
 
-    /// <summary>No request waits for its state, so a new commit index can come with the next message.</summary>
+    /// <summary>No request waits for the follower's state, so the leader can delay a new commit index until its next message.</summary>
     CommitCanWait = 1,
 
-    /// <summary>Its thread pool runs no work, so it should not lead.</summary>
+    /// <summary>The follower's thread pool runs no work, so it should not lead.</summary>
     Starved = 2,
 
-    /// <summary>With the next bit, its <see cref="Protocol.Departure"/>.</summary>
+    /// <summary>This bit and <see cref="Leaving"/> together encode the follower's <see cref="Protocol.Departure"/>.</summary>
     Stopping = 4,
 
     Leaving = 8,
@@ -20,12 +22,14 @@ internal enum MemberHints : byte
     /// <summary>From the leader: the receiver votes, or will once it has caught up.</summary>
     VotePlanned = 16,
 
-    /// <summary>From the leader: see the other members for a trouble that every node should report.</summary>
+    /// <summary>From the leader: some member has a problem that every node should report, so the receiver should ask the others.</summary>
     Alert = 32,
 
-    /// <summary>It has no memory for the data of the cluster itself either.</summary>
+    /// <summary>The follower has no memory even for data that internal commands add.</summary>
     MemoryFull = 64,
 
-    /// <summary>Its disk is full, and the rest of its reserve is for commands that remove much data.</summary>
+    /// <summary>
+    /// The follower's disk is full, and what is left of its reserve is only for commands that remove much data, such as a purge.
+    /// </summary>
     ReserveSpent = 128,
 }

@@ -51,7 +51,7 @@ internal sealed class RaftLinks(
     /// <summary>Whether messages to a member currently take this route.</summary>
     public bool Uses(NodeId node, Route route) => ReferenceEquals(Find(node).Current, route);
 
-    /// <summary>Why members take no messages, although they answer. They say so themselves.</summary>
+    /// <summary>A health condition for each member that answers, but refuses Raft messages because its storage has failed.</summary>
     public IEnumerable<HealthCondition> Conditions =>
         from link in _links
         let failure = link.Value.Failure
@@ -173,13 +173,14 @@ internal sealed class RaftLinks(
             {
                 reason = failure.Message;
 
-                // A newer snapshot can replace this one during the dial. A file that is really lost fails the next attempt too.
+                // A missing file is not logged the first time, because a newer snapshot can replace this one during the dial. A file that
+                // is really lost fails the next attempt too.
                 isReplaced = failure.GetBaseException() is FileNotFoundException && _snapshotFailures is null;
             }
 
             if (hasFailed)
             {
-                // The leader sends it again when it learns of the failure.
+                // The leader sends the snapshot again as soon as it learns of the failure. So the report is delayed, as a backoff.
                 var wait = _snapshotRetry.NextDelay();
                 _snapshotFailures ??= new(linesAtOnce: 1, secondsEach: 60, links._loop.Time);
                 if (!isReplaced && _snapshotFailures.TryTake(out var omitted))
