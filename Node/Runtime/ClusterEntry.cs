@@ -9,7 +9,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host;
 
-/// <summary>Makes a node a member of its cluster: it joins one, founds one, or continues alone. Watches for other clusters.</summary>
+/// <summary>
+/// Makes a node a member of its cluster: it joins one, founds one, or continues alone. Also watches for other clusters with the same
+/// namespace.
+/// </summary>
 internal sealed class ClusterEntry(
     NodeEnvironment env,
     AccessLayer access,
@@ -24,6 +27,19 @@ internal sealed class ClusterEntry(
         IsToldToJoin = env.Options.Join is [_, ..],
     };
 
+    /// <summary>How a starting node gets into its cluster.</summary>
+    private enum Arrival
+    {
+        /// <summary>The node has a log, or has set a damaged one aside. So it has a cluster, and waits for it as long as necessary.</summary>
+        Returning,
+
+        /// <summary>The node has no log, and asks an existing cluster to admit it.</summary>
+        Joining,
+
+        /// <summary>The node has no log, and founds a cluster unless it finds one first.</summary>
+        Founding,
+    }
+
     /// <summary>Whether a first start also succeeds while no configured peer answers. The node then keeps asking them.</summary>
     public bool JoinsInBackground { get; init; }
 
@@ -34,52 +50,9 @@ internal sealed class ClusterEntry(
     {
         var group = consensus.Group;
         var table = membership.Gossip.Table;
-        var joiner = new MemberJoiner(
-            group,
-            consensus.Self,
-            access.Dialer,
-            LearnAsync,
-            condition => consensus.Conditions.Joining = bootstrap.Condition ?? condition,
-            () =>
-                (consensus.Conditions.Cluster ?? bootstrap.Condition) is not null
-                || group.Refusal is not null
-                || consensus.Certificates.ExplainsOutage(),
-            env.Logger,
-            env.Time
-        )
-        {
-            IsVoterStopped = () => consensus.LinkMonitor.Conditions.Any(static one => one.Kind == ConditionKind.MemberStopped),
-        };
-        // A node that has set its log aside has a cluster, and waits for it.
-        var isFirstStart = consensus.IsFresh && env.Folder.DamagedLogs.Length == 0;
-        var founds = isFirstStart && await membership.FoundsAsync(cancellationToken).ConfigureAwait(false);
-        // Other nodes may be waiting for this one to found the cluster.
-        membership.Advertise();
-        if (isFirstStart && !JoinsInBackground && !bootstrap.IsNeeded && membership.Told.Any())
-        {
-            // At the first start, the user must learn that the address is wrong. Later, the node waits for its peers.
-            await MeetAsync(joiner, cancellationToken).ConfigureAwait(false);
-        }
-
-        if (founds && access.History.HasHeldLog)
-        {
-            await RequireClusterAsync(cancellationToken).ConfigureAwait(false);
-            founds = false;
-        }
-
-        var lone = new SingleVoterGuard(
-            group,
-            consensus.LastAtStart,
-            access.Pool,
-            () => env.Folder.LastAlone(env.Time.GetUtcNow()),
-            () => env.Folder.SaveAlone(env.Time.GetUtcNow()),
-            env.Logger
-        )
-        {
-            // An election timeout gives a leader the time to call. That is needless where none can exist.
-            Allowed = !consensus.IsFresh && membership.IsIsolated ? consensus.Founding.Lead : null,
-            IsReachable = !membership.IsIsolated || membership.HasStableAddress,
-        };
+        var joiner = NewJoiner();
+        var arrival = await ArriveAsync(joiner, cancellationToken).ConfigureAwait(false);
+        var lone = NewSingleVoterGuard();
         var probe = new ReachabilityProbe(
             group,
             () => membership.Addresses,
@@ -100,7 +73,7 @@ internal sealed class ClusterEntry(
 
         async Task EnterAsync(CancellationToken stop)
         {
-            if (founds)
+            if (arrival == Arrival.Founding)
             {
                 await new Founder(consensus, _watch, env.Logger).RunAsync(membership.WaitBeforeFounding, stop).ConfigureAwait(false);
             }
@@ -116,9 +89,70 @@ internal sealed class ClusterEntry(
         }
     }
 
-    /// <summary>
-    /// A new cluster would be empty, and its clients would not notice. So the node only waits for the members of its own.
-    /// </summary>
+    /// <summary>Decides how the node gets into its cluster. At a first start, it also waits for a configured peer to answer.</summary>
+    private async Task<Arrival> ArriveAsync(MemberJoiner joiner, CancellationToken cancellationToken)
+    {
+        var arrival = Arrival.Returning;
+        if (consensus.IsFresh && env.Folder.DamagedLogs.Length == 0)
+        {
+            arrival = await membership.FoundsAsync(cancellationToken).ConfigureAwait(false) ? Arrival.Founding : Arrival.Joining;
+        }
+
+        // The node announces itself before it waits, because other nodes may be waiting for it to found the cluster.
+        membership.Advertise();
+        if (arrival != Arrival.Returning && !JoinsInBackground && !bootstrap.IsNeeded && membership.Told.Any())
+        {
+            // An address that does not answer at the first start is probably wrong, so the start fails and tells the user.
+            await MeetAsync(joiner, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (arrival == Arrival.Founding && access.History.HasHeldLog)
+        {
+            await RequireClusterAsync(cancellationToken).ConfigureAwait(false);
+            return Arrival.Joining;
+        }
+
+        return arrival;
+    }
+
+    private MemberJoiner NewJoiner() =>
+        new(
+            consensus.Group,
+            consensus.Self,
+            access.Dialer,
+            LearnAsync,
+            condition => consensus.Conditions.Joining = bootstrap.Condition ?? condition,
+            () =>
+                (consensus.Conditions.Cluster ?? bootstrap.Condition) is not null
+                || consensus.Group.Refusal is not null
+                || consensus.Certificates.ExplainsOutage(),
+            env.Logger,
+            env.Time
+        )
+        {
+            IsVoterStopped = () => consensus.LinkMonitor.Conditions.Any(static one => one.Kind == ConditionKind.MemberStopped),
+        };
+
+    private SingleVoterGuard NewSingleVoterGuard() =>
+        new(
+            consensus.Group,
+            consensus.LastAtStart,
+            access.Pool,
+            () => env.Folder.LastAlone(env.Time.GetUtcNow()),
+            () => env.Folder.SaveAlone(env.Time.GetUtcNow()),
+            env.Logger
+        )
+        {
+            // A node normally waits for an election timeout, in which a leader can reach it. An isolated node has none, and leads at once.
+            Allowed = !consensus.IsFresh && membership.IsIsolated ? consensus.Founding.Lead : null,
+            IsReachable = !membership.IsIsolated || membership.HasStableAddress,
+        };
+
+    /// <summary>Waits until a member of its former cluster finds a node that has lost its log. Fails if none does.</summary>
+    /// <remarks>
+    /// Node 1 founded the cluster, so it has no address to join, and nodes 2 and 3 joined it. Then the log of node 1 is deleted. If node 1
+    /// founded a cluster again, its clients would see empty queues without any error, while nodes 2 and 3 continued with the real ones.
+    /// </remarks>
     private async Task RequireClusterAsync(CancellationToken cancellationToken)
     {
         Founding.Log.LogLost(env.Logger, membership.Listening.TotalSeconds);
@@ -130,6 +164,9 @@ internal sealed class ClusterEntry(
         Founding.Log.Belongs(env.Logger);
     }
 
+    /// <summary>
+    /// Records in the data folder that the node has become a member, so that a later start notices if the log is missing.
+    /// </summary>
     private async Task MarkMemberAsync(CancellationToken stop)
     {
         for (var changed = consensus.Group.MembersChanged; consensus.Group.Status.Voters.IsEmpty; changed = consensus.Group.MembersChanged)
@@ -142,7 +179,8 @@ internal sealed class ClusterEntry(
 
     private async Task LearnAsync(RemoteNode member, CancellationToken limit)
     {
-        // Members continue while their cluster is closed node by node.
+        // Only a node that is not a member yet is checked. Existing members must keep working while access control is turned on node by
+        // node.
         if (consensus.Group.Status.Voters.IsEmpty)
         {
             await access.Guard.RequireJoinAsync(member, access.Policy, limit).ConfigureAwait(false);
@@ -151,7 +189,10 @@ internal sealed class ClusterEntry(
         await copy.CopyAsync(member, limit).ConfigureAwait(false);
     }
 
-    /// <summary>A node serves clients while its replica is behind, so it asks others who is admitted.</summary>
+    /// <summary>
+    /// Keeps a copy of the admission policy current while the own replica is behind. The node already serves clients then, and its replica
+    /// may not know yet that one of them was revoked.
+    /// </summary>
     private async Task FollowAdmissionAsync(CancellationToken stop)
     {
         for (var round = 1; !copy.IsOpen; round++)
@@ -175,7 +216,9 @@ internal sealed class ClusterEntry(
         }
     }
 
-    /// <summary>Asks the leader. Without one, asks the known nodes in turn, in every second round.</summary>
+    /// <summary>
+    /// Copies the admission policy from the leader. Without a leader, asks the known nodes in turn, in every second round.
+    /// </summary>
     private async Task CopyAdmissionAsync(int round, CancellationToken limit)
     {
         var status = consensus.Group.Status;
@@ -186,7 +229,8 @@ internal sealed class ClusterEntry(
         }
         else if (round % 2 == 0 && membership.Known.Distinct().ToArray() is [_, ..] known)
         {
-            // The certificates of the others may be from a key of the authority that this node does not know yet.
+            // This connection does not check certificates. The other nodes may have theirs from a new key of the authority, which this node
+            // does not know yet.
             using var anyone = Dialer.NewSecurity(access.Dialer.Key, env.Options.Namespace, env.Options.Insecure);
             var asking = access.Dialer with { Security = anyone };
             var remote = await asking.DialAsync(known[round / 2 % known.Length], PeerId.None, limit).ConfigureAwait(false);
