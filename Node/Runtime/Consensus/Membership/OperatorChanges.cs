@@ -153,6 +153,12 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             return Verdict.Refused($"member {voter} cannot lead: it is silent");
         }
 
+        // A leader with a full disk has just handed over. Its successor would hand back, because it has not heard of that disk yet.
+        if (!quorum.HasReported(voter))
+        {
+            return Verdict.Waits($"member {voter} has not answered a heartbeat of this leader yet");
+        }
+
         // A member with a disk fault would transfer the leadership away again at once.
         if (quorum.FaultOf(voter) is not DiskFault.None and var fault)
         {

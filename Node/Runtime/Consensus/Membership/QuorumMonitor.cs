@@ -64,6 +64,9 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     /// <summary>What a member has last said about its disk.</summary>
     public DiskFault FaultOf(NodeId member) => _troubles.GetValueOrDefault(member);
 
+    /// <summary>Whether a member has told this leader about its disk, which each answer to a heartbeat does.</summary>
+    public bool HasReported(NodeId member) => _reported.Contains(member);
+
     /// <summary>How well another voter could lead.</summary>
     public VoterHealth HealthOf(NodeId voter) =>
         !_reported.Contains(voter) || !CanStore(voter) ? VoterHealth.Unfit
