@@ -31,7 +31,7 @@ internal sealed class ProgramModules(ModuleContext node, ProgramStore store, Byt
     private const int LayerOffset = 6;
 
     /// <summary>The layer of a core module. A component has layer 1.</summary>
-    private const byte CoreModuleLayer = 0;
+    private const byte LayerOfCoreModule = 0;
 
     /// <summary>
     /// Compiles the module of a program to check that it can run as specified, and returns its bytes and its blob id. The module is
@@ -55,7 +55,7 @@ internal sealed class ProgramModules(ModuleContext node, ProgramStore store, Byt
         var module = await bytecode.Compiler.CompileAsync(id, bytes, spec.Engine, account, stop).ConfigureAwait(false);
         _ = EntryPoint.Of(module, spec.Function, [.. spec.Arguments]);
         RequireImports(module);
-        if (spec.FolderBytes > 0 && bytes[LayerOffset] != CoreModuleLayer)
+        if (spec.FolderBytes > 0 && bytes[LayerOffset] != LayerOfCoreModule)
         {
             throw new WetwareException(
                 FailureReason.Unsupported,
