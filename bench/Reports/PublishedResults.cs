@@ -8,7 +8,8 @@ namespace Wetware.Bench.Reports;
 
 /// <summary>
 /// The committed result file, with one run for each area. A page quotes it between <c>&lt;!-- bench AREA --&gt;</c> and
-/// <c>&lt;!-- /bench --&gt;</c>. The area <c>headline</c> is a selection from the others.
+/// <c>&lt;!-- /bench --&gt;</c>. The area <c>headline</c> is a selection from the others. A page can also quote an area in two parts, so
+/// that no figure stands twice: <c>AREA opening</c> is its first table with a plot, and <c>AREA rest</c> is all that follows that table.
 /// </summary>
 /// <param name="root">The root of the sources.</param>
 internal sealed partial class PublishedResults(string root)
@@ -51,26 +52,52 @@ internal sealed partial class PublishedResults(string root)
         Quotation()
             .Replace(page, match =>
             {
-                var area = match.Groups["area"].Value;
-                return $"<!-- bench {area} -->\n\n{(area == "headline" ? Headline() : Section(Run(area)))}\n\n<!-- /bench -->";
+                var (area, part) = (match.Groups["area"].Value, match.Groups["part"].Value);
+                var text = part switch
+                {
+                    " opening" => Opening(Run(area)),
+                    " rest" => Rest(Run(area)),
+                    _ when area == "headline" => Headline(),
+                    _ => Whole(Run(area)),
+                };
+                return $"<!-- bench {area}{part} -->\n\n{text}\n\n<!-- /bench -->";
             });
 
-    /// <summary>The output, with an empty line around each table and each line of text, and then where it is from.</summary>
-    private static string Section(AreaRun run)
+    private static string Whole(AreaRun run) => $"{Markdown(run.Output)}\n\n{Source(run)}";
+
+    private static string Opening(AreaRun run)
+    {
+        var (start, end) = FirstTable(run);
+        var plot = OpeningPlot.Of(AreaOf(run.Command)).Draw([.. run.Output.Take(start..end)]);
+        return $"{Markdown(run.Output.Take(end))}\n\n{plot}\n\n{Source(run)}";
+    }
+
+    private static string Rest(AreaRun run) => $"{Markdown(run.Output.Skip(FirstTable(run).End))}\n\n{Source(run)}";
+
+    /// <summary>The first line of the first table, and the line after its last one.</summary>
+    private static (int Start, int End) FirstTable(AreaRun run)
+    {
+        var start = run.Output.TakeWhile(static line => !line.StartsWith('|')).Count();
+        var length = run.Output.Skip(start).TakeWhile(static line => line.StartsWith('|')).Count();
+        return length > 0 ? (start, start + length) : throw new InvalidDataException($"the output of bench {run.Command} has no table");
+    }
+
+    /// <summary>Output with an empty line around each table and each line of text.</summary>
+    private static string Markdown(IEnumerable<string> output)
     {
         var (text, wasRow) = (new StringBuilder(), false);
-        foreach (var line in run.Output)
+        foreach (var line in output)
         {
             var isRow = line.StartsWith('|');
             text.Append(line.Length == 0 ? "" : (isRow && wasRow ? "\n" : "\n\n") + line);
             wasRow = isRow;
         }
 
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{text.ToString().Trim()}\n\n`bench {run.Command}`, {run.Began:yyyy-MM-dd}. {Origin(run)}"
-        );
+        return text.ToString().Trim();
     }
+
+    private static string Source(AreaRun run) =>
+        string.Create(CultureInfo.InvariantCulture, $"`bench {run.Command}`, {run.Began:yyyy-MM-dd}. {Origin(run)}");
 
     private static string Origin(AreaRun run) => $"{run.Versions}. {run.Machine}.";
 
@@ -82,7 +109,7 @@ internal sealed partial class PublishedResults(string root)
         run.Output.FirstOrDefault(line => line.StartsWith($"| {start}", StringComparison.Ordinal))
         ?? throw new InvalidDataException($"the output of bench {run.Command} has no row '{start}'");
 
-    [GeneratedRegex(@"<!-- bench (?<area>\w+) -->.*?<!-- /bench -->", RegexOptions.Singleline, 10_000)]
+    [GeneratedRegex(@"<!-- bench (?<area>\w+)(?<part> opening| rest)? -->.*?<!-- /bench -->", RegexOptions.Singleline, 10_000)]
     private static partial Regex Quotation();
 
     private AreaRun Run(string area) =>
