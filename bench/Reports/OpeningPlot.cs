@@ -10,13 +10,20 @@ namespace Wetware.Bench.Reports;
 /// <param name="Axis">The title of the axis of values.</param>
 /// <param name="Unit">The text that follows the number in each plotted cell. A cell with another unit would distort the chart.</param>
 /// <param name="Rows">A row is plotted if its first cell contains this text.</param>
-internal sealed record OpeningPlot(string Title, string Axis, string Unit, string Rows)
+/// <param name="Divisor">Divides each number, because the labels of an axis overlap when they have five digits.</param>
+internal sealed record OpeningPlot(string Title, string Axis, string Unit, string Rows, int Divisor)
 {
     private static readonly Dictionary<string, OpeningPlot> s_plots = new(StringComparer.Ordinal)
     {
-        ["machine"] = new("A replicated state machine in three processes", "commands per second", "/s", "in flight"),
-        ["broker"] = new("Publishes of 256 B with 64 in flight", "messages per second", "/s", "publish, 64 in flight, 256 B"),
-        ["checker"] = new("Time to check a history", "seconds", " s", "history of"),
+        ["machine"] = new("A replicated state machine in three processes", "thousand commands per second", "/s", "in flight", 1000),
+        ["broker"] = new(
+            "Publishes of 256 B with 64 in flight",
+            "thousand messages per second",
+            "/s",
+            "publish, 64 in flight, 256 B",
+            1000
+        ),
+        ["checker"] = new("Time to check a history", "seconds", " s", "history of", 1),
     };
 
     /// <exception cref="InvalidDataException">The area has no plot.</exception>
@@ -75,7 +82,7 @@ internal sealed record OpeningPlot(string Title, string Axis, string Unit, strin
     {
         var end = cell.IndexOf(Unit, StringComparison.Ordinal);
         return end > 0 && decimal.TryParse(cell.AsSpan(0, end), CultureInfo.InvariantCulture, out var value)
-            ? value
+            ? value / Divisor
             : throw new InvalidDataException($"the plot '{Title}' needs a number with the unit '{Unit.Trim()}', not '{cell}'");
     }
 }
