@@ -12,7 +12,6 @@ Area[] areas =
     new(Wetware.Fuzz.EndToEnd.ClusterFuzz.Detached(), "--seed 6 --runs 1") { IsSimulated = true },
     new(Wetware.Fuzz.EndToEnd.ClusterFuzz.Command(), "--seed 1 --runs 3") { IsSimulated = true },
     new(Wetware.Fuzz.LedgerArea.Command(), "--seed 1 --scenarios 20") { IsSimulated = true },
-    new(Wetware.Fuzz.Watches.ClientFuzz.Command(), "--seed 1 --faults 3"),
     new(Wetware.Fuzz.GroupArea.Command(), "--seed 1 --runs 1") { IsSimulated = true },
     new(
         Wetware.Fuzz.Processes.OperatorFuzz.Command(
@@ -40,6 +39,12 @@ Area[] areas =
 if (args is ["copies", .. var options])
 {
     args = ["cluster", "--faults", "Operator", .. options];
+}
+
+// "clients" is the deprecated name of one drill. Its count of faults is taken as that of runs.
+if (args is ["clients", .. var counts])
+{
+    args = ["cluster", "--drills", "Transactions", .. counts.Select(static one => one.Replace("--faults", "--runs", StringComparison.Ordinal))];
 }
 
 return Areas.Run("Looks for what breaks Wetware: simulations, hostile input and planted bugs. Every run prints its seed.", areas, args);

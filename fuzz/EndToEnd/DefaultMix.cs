@@ -20,6 +20,7 @@ internal static class DefaultMix
         ClientDrills.OutageAsync,
         ClientDrills.SessionsAsync,
         ClientDrills.EarlyCallsAsync,
+        TransactionDrills.TransactionsAsync,
         CertificateDrills.ExpiringCertificatesAsync,
         CertificateDrills.ExpiredClusterAsync,
         CertificateDrills.ExpiredMemberAsync,

@@ -3,7 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Linearizability;
 
-namespace Wetware.Fuzz.Watches;
+namespace Wetware.Fuzz.EndToEnd.Drills.Serializability;
 
 /// <summary>
 /// Conditional transactions over keys and queues. One model has the whole state, so a linearizable history is strictly serializable. A
@@ -20,7 +20,7 @@ internal sealed class Transactions(WetwareSession session, MessageQueue journal,
         {
             var (condition, first) = (random.Between(0, Transaction.Keys - 1), random.Between(0, Transaction.Keys - 1));
             await TransactAsync(client, Interlocked.Increment(ref _ids), condition, first);
-            await Task.Delay(random.Between(0, 10), CancellationToken.None);
+            await Task.Delay(random.Between(0, 200), CancellationToken.None);
         }
     }
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Wetware.Fuzz.Watches;
+namespace Wetware.Fuzz.EndToEnd.Drills.Serializability;
 
 /// <summary>Writes its id to two keys and itself to the journal and to one of two further queues, if a key still has an expected id. Id 0 only reads that key.</summary>
 internal sealed record Transaction(int Id, int Condition, int Expected = 0, int First = 0, int Second = 0)

@@ -1,6 +1,6 @@
 using Wetware.Client;
 
-namespace Wetware.Fuzz.Watches;
+namespace Wetware.Fuzz.EndToEnd.Drills.Serializability;
 
 /// <summary>Two watches and two readers that run until the last transaction. One of each resumes from its position again and again.</summary>
 internal sealed class Observers(WetwareSession session, MessageQueue journal)
