@@ -158,7 +158,8 @@ internal static class Elections
         if (message.Type == MessageType.MsgPreVote)
         {
             ref var answer = ref core.Send(MessageType.MsgPreVoteResp, message.From);
-            (answer.Context, answer.Index, answer.LogTerm) = (Message.RollCall, core.Log.LastIndex, core.Log.LastTerm);
+            answer.Context = Message.RollCall;
+            (answer.LogTerm, answer.Index) = core.AcknowledgedEnd;
             // A rejection tells the member that a leader is active, so it should wait for that leader's append.
             answer.Reject = core.Leader != NodeId.None && core.ElectionElapsed < core.Config.ElectionTicks;
         }

@@ -51,7 +51,10 @@ internal static class FollowerSteps
             return StepResult.Forked;
         }
 
-        if (message.AcknowledgedUpTo > log.Committed)
+        // Node 2 owes index 10 of term 2, and has got back 8 from the leader of term 3, which now reminds it of that. If 8 replaced the
+        // debt, this append would pay it, and 9 and 10 would still be missing.
+        var isWithinDebt = message.AcknowledgedUpTo < core.Debt.UpTo && message.AcknowledgedUpTo <= log.LastIndex;
+        if (message.AcknowledgedUpTo > log.Committed && !isWithinDebt)
         {
             core.Debt.Claim(message.AcknowledgedUpTo, message.Term);
         }

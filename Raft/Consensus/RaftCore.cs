@@ -159,6 +159,24 @@ internal sealed class RaftCore
         : Config.LostUpTo > Debt.UpTo ? Config.LostUpTo
         : Debt.UpTo;
 
+    /// <summary>The answer to a roll call: where this log ends, or where it can have ended before it lost entries.</summary>
+    /// <remarks>
+    /// Nodes 1 and 2 have committed index 10. Node 2 restarts from a copy that ends at 7, and node 1 finds its entry 8 damaged. If node 1
+    /// answered "7", node 2 would elect node 3, whose log ends at 7, although node 1 knows that entries up to 10 existed.
+    /// </remarks>
+    public (Term Term, LogIndex Last) AcknowledgedEnd
+    {
+        get
+        {
+            var end = Later((Log.LastTerm, Log.LastIndex), (Debt.ClaimedIn, Debt.UpTo));
+            var damagedTerm = Config.LostTermMax == Term.Zero ? Term : Config.LostTermMax;
+            return Config.LostUpTo > Log.LastIndex ? Later(end, (damagedTerm, Config.LostUpTo)) : end;
+
+            static (Term, LogIndex) Later((Term Term, LogIndex Last) one, (Term Term, LogIndex Last) other) =>
+                other.Term > one.Term || (other.Term == one.Term && other.Last > one.Last) ? other : one;
+        }
+    }
+
     public HardState HardState => new(Term, Vote, Log.Committed) { LostUpTo = Debt.UpTo, LostIn = Debt.ClaimedIn };
 
     public SoftState SoftState => new(Leader, Role);
@@ -253,12 +271,20 @@ internal sealed class RaftCore
     }
 
     /// <summary>On a follower: records that the log agrees with the leader's up to an index, and the term of the entry there.</summary>
+    /// <remarks>
+    /// Only an entry of the leader's own term ends the roll call, because every committed entry of an earlier term precedes it. Nodes 1 and
+    /// 2 have committed index 10 in term 2, and node 2 restarts from a copy that ends at 7. Node 1 leads term 3, and its first append to
+    /// node 2 stops at 8. If that ended the roll call, node 2 could now elect node 3, whose log also ends at 8.
+    /// </remarks>
     public void Agree(LogIndex index, Term made)
     {
         Agreed = index > Agreed ? index : Agreed;
         Debt.Pay(index, made);
-        RollCall.Close();
         MayLeadAlone = true;
+        if (made == Term)
+        {
+            RollCall.Close();
+        }
     }
 
     /// <summary>On a leader: restarts the timers for quorum checks and heartbeats.</summary>

@@ -14,7 +14,7 @@ namespace Wetware.Raft.Consensus;
 /// 2. All three stop. Node 2 comes back with a copy of its disk that ends at 7, and no leader is there to tell it.
 /// 3. Node 3 times out first. In plain Raft, node 2 votes for it, and the committed entries 8 to 10 are overwritten.
 /// With the roll call, node 1 has answered "index 10, term 2", so node 2 refuses node 3 and elects node 1. The roll call ends when the
-/// member agrees with a leader's log. It also expires, because node 1 may answer and then be gone for good.
+/// member has an entry of its leader's term. It also expires, because node 1 may answer and then be gone for good.
 /// </remarks>
 /// <param name="self">This member.</param>
 /// <param name="electionTicks">The election timeout.</param>
@@ -62,7 +62,7 @@ internal sealed class RollCall(NodeId self, int electionTicks)
         _phase = Phase.Asking;
     }
 
-    /// <summary>Ends the roll call, because this member has agreed with a leader's log or has become the leader.</summary>
+    /// <summary>Ends the roll call, because this member has an entry of its leader's term or has become the leader.</summary>
     public void Close()
     {
         _phase = Phase.Confirmed;

@@ -26,12 +26,13 @@
 #define EMPTY_DISK_IS_NEW       9  /* A member that has lost its vote never returns under its id. */
 #define HEARTBEAT_NEEDS_MATCH   10 /* A heartbeat commits only what an append has matched. */
 #define FORK_IS_REFUSED         11 /* A follower ignores a leader that contradicts its committed entries. */
+#define ROLL_CALL_NEEDS_TERM    12 /* Only an entry of the leader's term ends the roll call. */
+#define ANSWER_HAS_DEBT         13 /* A member answers a roll call with the entries that it has lost. */
 #define rule(which) (WITHOUT != which)
 
 /* Assumptions about a rollback, named by what they exclude */
 #define SILENT_HOLDER 1 /* The roll call of the old copy times out before any leader has told it what it lacks. */
 #define FROZEN_MEMBER 2 /* A candidate or a deposed leader outlasts the rollback. */
-#define SHORT_APPEND  4 /* The append that ends the roll call stops before the first entry of the leader's term. */
 #define allowed(which) ((ALLOW) & which)
 
 /* Properties */
@@ -292,8 +293,7 @@ inline grantVote(voter, candidate) {
 /* An append brings the follower's log up to an index. The leader does not go back further than the logs differ. */
 #define mayAppend(leader, follower, index) \
     (follows(follower, leader) && index <= disk[leader].last && (index == ENTRIES || !agree(leader, follower, (index + 1) % 4)) \
-        && !(rule(FORK_IS_REFUSED) && forks(follower, leader)) \
-        && (allowed(SHORT_APPEND) || follower != OLD || !isAsking || disk[leader].log[index] == disk[leader].term))
+        && !(rule(FORK_IS_REFUSED) && forks(follower, leader)))
 
 /* Each message of a leader tells the follower what it has acknowledged to that leader. */
 inline hear(follower, leader) {
@@ -362,8 +362,12 @@ inline append(leader, follower, index, isAnswered) {
         truncate(disk[follower], disk[follower].last)
     :: else
     fi;
-    setRollCall(follower, false);
-    inform(follower);
+    if
+    :: disk[leader].log[index] == disk[leader].term || !rule(ROLL_CALL_NEEDS_TERM) ->
+        setRollCall(follower, false);
+        inform(follower)
+    :: else
+    fi;
     learnCommit(follower, leader, index);
     if
     :: isAnswered && name(follower) == OLD && index > matchOfOld[leader] -> matchOfOld[leader] = index
@@ -457,8 +461,8 @@ inline timeOut() {
 
 inline answer(m) {
     hasAnswered[m] = true;
-    answerTerm[m] = lastTerm(m);
-    answerIndex[m] = disk[m].last
+    answerTerm[m] = (owes(m) && rule(ANSWER_HAS_DEBT) -> disk[m].debtTerm : lastTerm(m));
+    answerIndex[m] = (owes(m) && rule(ANSWER_HAS_DEBT) -> disk[m].debtIndex : disk[m].last)
 }
 
 inline wipe(m) {

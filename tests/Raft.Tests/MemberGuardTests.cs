@@ -160,6 +160,36 @@ public sealed class MemberGuardTests
         Assert.Equal(!isConfirmed, cluster[2].Raft.Core.MayLackVotes);
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void OnlyAnEntryOfTheLeadersTermEndsARollCall(ulong made, bool staysOpen)
+    {
+        var raft = new TestNode(2, Start()[2].Storage, config => config with { AsksAfterRestart = true }).Raft;
+        raft.Step(Append(from: 3, term: made, after: 2, afterTerm: 2) with { Term = new(3) });
+        Assert.Equal((3UL, staysOpen), (raft.LastIndex.Value, raft.Core.RollCall.IsOpen));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void ARollCallIsAnsweredWithTheEntriesThatAreLost(bool isDamaged)
+    {
+        var raft = new TestNode(2, Start()[2].Storage, config => config with { LostUpTo = new(isDamaged ? 10UL : 0) }).Raft;
+        raft.Step(From(1, MessageType.MsgHeartbeat) with { Commit = new(isDamaged ? 2UL : 10) });
+        Assert.Equal((2UL, 10UL), (raft.Core.AcknowledgedEnd.Term.Value, raft.Core.AcknowledgedEnd.Last.Value));
+    }
+
+    [Fact]
+    public void ALaterLeaderThatRemindsOfFewerEntriesDoesNotEndADebt()
+    {
+        var raft = Start()[2].Raft;
+        raft.Step(From(1, MessageType.MsgHeartbeat) with { Commit = new(10) });
+        raft.Step(Append(from: 3, term: 2, after: 2, afterTerm: 2) with { Term = new(3) });
+        raft.Step(From(3, MessageType.MsgApp, term: 3) with { Index = new(3), LogTerm = new(2), AcknowledgedUpTo = new(3) });
+        Assert.Equal(10UL, raft.RepairsUpTo.Value);
+    }
+
     /// <summary>Member 1 leads term 2, and all have committed index 2.</summary>
     private static TestCluster Start(bool confirms = false)
     {

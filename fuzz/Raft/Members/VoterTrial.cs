@@ -100,9 +100,8 @@ internal sealed class VoterTrial(ulong seed)
     private void CallRoll()
     {
         var answers = _member.Ask(_member.From(new(2), MessageType.MsgPreVote) with { Context = Message.RollCall });
-        TrialFailure.Unless(
-            answers is [{ Context: Message.RollCall, Reject: false } own] && (own.LogTerm.Value, own.Index.Value) == _member.Last
-        );
+        var end = new[] { _member.Last, _debt, IsDamaged ? (Raft.HardState.Term.Value, Config.LostUpTo.Value) : default }.Max();
+        TrialFailure.Unless(answers is [{ Context: Message.RollCall, Reject: false } own] && (own.LogTerm.Value, own.Index.Value) == end);
         Wait(1);
         var asked = _member.Work().Where(static sent => sent.Context == Message.RollCall).Select(static sent => sent.To);
         TrialFailure.Unless(!IsAsking || !_member.Voters.Except([LoneMember.Self, .. asked]).Any());

@@ -61,7 +61,11 @@ internal sealed class ModelElection(ModelMember member)
         {
             member.Send(
                 packet.From,
-                new(MsgPreVoteResp, Log.Last, Log.End.Term) { Context = Message.RollCall, Reject = member.HearsLeader }
+                new(MsgPreVoteResp, Restart.AcknowledgedEnd.Index, Restart.AcknowledgedEnd.Term)
+                {
+                    Context = Message.RollCall,
+                    Reject = member.HearsLeader,
+                }
             );
         }
         else if (packet is { Context: Message.RollCall, Reject: true })

@@ -20,6 +20,10 @@ internal sealed class ModelRestart(ModelMember member, bool asks)
 
     public bool MayLackVotes => member.Config.SkipsTerms && _isUnconfirmed && (_hasExpired || !HasHeardAll);
 
+    /// <summary>The latest end that the log has, or can have had.</summary>
+    public (ulong Term, ulong Index) AcknowledgedEnd =>
+        new[] { member.Log.End, Debt, IsDamaged ? (member.Term, member.Config.LostUpTo.Value) : default }.Max();
+
     private bool IsDamaged => member.Config.LostUpTo.Value > member.Log.Last;
 
     private bool HasHeardAll => member.Others.Where(member.IsVoter).All(_answers.ContainsKey);
@@ -37,7 +41,7 @@ internal sealed class ModelRestart(ModelMember member, bool asks)
     public void Agree(ulong term, ulong index)
     {
         (Debt, HasAgreed) = (index >= Debt.Index || term > Debt.Term ? default : Debt, true);
-        Confirm();
+        _isUnconfirmed &= term != member.Term;
     }
 
     public void Confirm() => _isUnconfirmed = false;
