@@ -70,11 +70,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
     /// <summary>Starts the first run. If that fails, there is no other.</summary>
     public async Task StartAsync(RuntimeOptions options, CancellationToken cancellationToken)
     {
-        if (Interlocked.Exchange(ref _isBegun, 1) != 0)
-        {
-            throw new ObjectDisposedException("Wetware.Host.WetwareRuntime");
-        }
-
+        ObjectDisposedException.ThrowIf(Interlocked.Exchange(ref _isBegun, 1) != 0, this);
         try
         {
             PackageVersions.RequireSame();
