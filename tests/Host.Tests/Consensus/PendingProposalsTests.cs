@@ -30,4 +30,16 @@ public sealed class PendingProposalsTests
             return string.Concat(Enumerable.Range(0, proposals.Count).Where(i => proposals[i].IsDone));
         }
     }
+
+    [Fact]
+    public void A_proposal_that_only_this_log_has_lost_may_still_be_committed()
+    {
+        var pending = new PendingProposals();
+        var overwritten = new Proposal(default, default, long.MaxValue) { Index = new(20) };
+        pending.Add(overwritten);
+
+        pending.Add(new(default, default, long.MaxValue) { Index = new(20) });
+
+        Assert.Equal(Protocol.OutcomeKind.Unknown, overwritten.Outcome.Kind);
+    }
 }

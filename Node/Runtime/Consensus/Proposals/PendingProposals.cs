@@ -21,7 +21,7 @@ internal sealed class PendingProposals
         if (proposal.Index <= _last)
         {
             // The log was truncated below earlier proposals, so they have been overwritten.
-            DropFrom(proposal.Index);
+            AbandonFrom(proposal.Index);
         }
 
         Invariant.Check(proposal.Index > LogIndex.Zero);
@@ -111,7 +111,13 @@ internal sealed class PendingProposals
         }
     }
 
-    private void DropFrom(LogIndex index)
+    /// <summary>Ends the proposals that this log has lost before their index was committed. Their outcome is unknown.</summary>
+    /// <remarks>
+    /// Of five voters, leader 1 sends command A at index 20 only to node 2. Leader 5 then cuts the log of node 1 back to 19, and node 1
+    /// leads again, and appends B at 20. If it fails before B has a majority, node 2 can be elected and commit A (Ongaro 2014, figure 3.7).
+    /// A caller who was told that A was dropped would send it again.
+    /// </remarks>
+    private void AbandonFrom(LogIndex index)
     {
         for (var count = _waiting.Count; count > 0; count--)
         {
@@ -122,7 +128,7 @@ internal sealed class PendingProposals
             }
             else
             {
-                End(proposal, Outcome.Dropped("another leader's entry took its place in the log"));
+                End(proposal, Outcome.Unknown("another leader's entry took its place in this node's log"));
             }
         }
     }
