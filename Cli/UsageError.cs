@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Parsing;
 using Wetware.Core;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Cli;
 

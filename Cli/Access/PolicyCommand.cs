@@ -7,7 +7,7 @@ using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Access;

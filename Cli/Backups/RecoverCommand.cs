@@ -2,7 +2,7 @@ using System.CommandLine;
 using Wetware.Cli.Changes;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Host;
-using Wetware.Host.Services.Changes;
+using Wetware.Host.Control.Changes;
 using Wetware.Protocol.Changes;
 
 namespace Wetware.Cli.Backups;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Wetware.Cli.Parsing;
 using Wetware.Core;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Cli.Configuration;
 

@@ -2,7 +2,7 @@ using Tomlyn;
 using Tomlyn.Serialization;
 using Wetware.Core;
 using Wetware.Core.Files;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Cli.Configuration;
 

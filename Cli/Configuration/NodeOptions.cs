@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 using Wetware.Cli.Parsing;
 using Wetware.Core;
 using Wetware.Host;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 using Wetware.Wasmtime;
 
 namespace Wetware.Cli.Configuration;

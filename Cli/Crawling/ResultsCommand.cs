@@ -6,7 +6,7 @@ using Wetware.Cli.Export;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Crawler;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli.Discovery;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Wetware.AspNetCore.Requests;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 
 namespace Wetware.Cli.Http;
 
@@ -70,7 +70,7 @@ internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnect
         {
             for (var retry = Descriptors.NewRetry(); !_isUnbound && Descriptors.AreScarce(Descriptors.Reserve * 3 / 4); )
             {
-                var age = TimeSpan.FromSeconds(Host.Net.Limits.StrangerSecondsScarce);
+                var age = TimeSpan.FromSeconds(Host.Platform.Net.Limits.StrangerSecondsScarce);
                 all._strangers.DismissOlderThan(age);
                 all._idle.DismissOlderThan(age);
                 await retry.DelayAsync(cancellationToken);

@@ -144,7 +144,7 @@ internal sealed class HttpServer : IAsyncDisposable
     private sealed class Forwarded(ILoggerFactory logs) : ILoggerProvider, ILogger
     {
         private readonly ILogger _logger = logs.CreateLogger("Microsoft.AspNetCore");
-        private readonly Host.Net.LogThrottle _throttle = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
+        private readonly Host.Platform.Net.LogThrottle _throttle = new(linesAtOnce: 5, secondsEach: 60, TimeProvider.System);
 
         public ILogger CreateLogger(string categoryName) => this;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Cli.Parsing;
 

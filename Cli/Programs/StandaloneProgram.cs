@@ -1,7 +1,7 @@
 using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Budget;
+using Wetware.Host.Platform.Budget;
 using Wetware.Host.Services.Processes;
 using Wetware.Wasm;
 using Wetware.Wasm.Wasi;

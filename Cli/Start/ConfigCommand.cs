@@ -3,8 +3,8 @@ using System.CommandLine.Parsing;
 using System.Text.Json;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Http;
-using Wetware.Host.Admission;
-using Wetware.Host.Storage;
+using Wetware.Host.Access;
+using Wetware.Host.Platform.Storage;
 
 namespace Wetware.Cli.Start;
 

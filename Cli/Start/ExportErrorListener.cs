@@ -1,7 +1,7 @@
 using System.Diagnostics.Tracing;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 
 namespace Wetware.Cli.Start;
 

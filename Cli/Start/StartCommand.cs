@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Http;
 using Wetware.Host;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Raft.Log;
 using Wetware.Wasm;
 
@@ -58,7 +58,10 @@ internal static class StartCommand
         options = options with { HasHttpLogin = web?.NeedsLogin };
         using var logging = new Logging(level, json);
         var logs = logging.Factory;
-        _ = Rpc.CleanupFailures.WatchAsync(failure => Host.Log.CleanupFailed(logs.CreateLogger("Wetware"), failure), cancellationToken);
+        _ = Rpc.CleanupFailures.WatchAsync(
+            failure => Host.Startup.Log.CleanupFailed(logs.CreateLogger("Wetware"), failure),
+            cancellationToken
+        );
         using var hangup = Hangup.Handle(() => Log.Reloading(logs.CreateLogger("Wetware")));
         await using var http = web is null ? null : await HttpServer.StartAsync(web, logs, cancellationToken).ConfigureAwait(false);
         using var reload = Hangup.Handle(() => http?.Reload(logs.CreateLogger("Wetware")));
@@ -69,7 +72,7 @@ internal static class StartCommand
 
         if (options is { Join: [], Discover: [], ExpectedNodes: 0 } && Environment.GetEnvironmentVariable("WW_JOIN") is not null)
         {
-            Host.Founding.Log.FoundsAlone(logs.CreateLogger("Wetware"), "WW_JOIN is empty");
+            Host.Control.Founding.Log.FoundsAlone(logs.CreateLogger("Wetware"), "WW_JOIN is empty");
         }
 
         for (long? repaired = null; ; repaired = TimeProvider.System.GetTimestamp())

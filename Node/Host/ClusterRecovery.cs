@@ -6,10 +6,11 @@ using Wetware.Core.Files;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Placement;
-using Wetware.Host.Services.Changes;
+using Wetware.Host.Control.Backup;
+using Wetware.Host.Control.Changes;
+using Wetware.Host.Control.Placement;
+using Wetware.Host.Platform.Storage;
 using Wetware.Host.Services.Queues.Local;
-using Wetware.Host.Storage;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
@@ -141,7 +142,7 @@ public sealed class ClusterRecovery : IDisposable
         return new([
             .. RecoveryEffects.OfFolders(_survivors),
             .. RecoveryEffects.OfDamage(this),
-            .. Admission.SecurityGuard.WasClosed(_folder) ? [RecoveryEffects.OfAccess] : Array.Empty<Effect>(),
+            .. Access.SecurityGuard.WasClosed(_folder) ? [RecoveryEffects.OfAccess] : Array.Empty<Effect>(),
             .. missing > 0 ? [blobs] : Array.Empty<Effect>(),
             .. OfflineEffects.OfPrograms(_groups.First, Peer),
         ]);

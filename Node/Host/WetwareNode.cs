@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Wetware.Host.Startup;
 
 namespace Wetware.Host;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Host.Modules;
+using Wetware.Host.Platform.Settings;
 using Wetware.Host.Services.Processes;
-using Wetware.Host.Settings;
 
 namespace Wetware.Host;
 

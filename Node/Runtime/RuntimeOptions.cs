@@ -5,11 +5,11 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Admission;
-using Wetware.Host.Budget;
+using Wetware.Host.Access;
 using Wetware.Host.Modules;
+using Wetware.Host.Platform.Budget;
+using Wetware.Host.Platform.Settings;
 using Wetware.Host.Sessions;
-using Wetware.Host.Settings;
 using Wetware.Membership.Boot;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Routing;
@@ -434,7 +434,10 @@ public record RuntimeOptions
     /// <exception cref="WetwareOptionsException">A value is invalid. The message names the first one.</exception>
     internal void ValidateEach()
     {
-        Require(Namespace.Length is > 0 and <= Limits.NamespaceCharsMax, $"Namespace must have 1 to {Limits.NamespaceCharsMax} characters");
+        Require(
+            Namespace.Length is > 0 and <= Platform.Limits.NamespaceCharsMax,
+            $"Namespace must have 1 to {Platform.Limits.NamespaceCharsMax} characters"
+        );
         Require(Listen.Count > 0, "Listen must name at least one address, such as /ip4/127.0.0.1/tcp/0");
         foreach (var address in Listen)
         {
@@ -480,7 +483,10 @@ public record RuntimeOptions
         foreach (var (key, value) in Meta)
         {
             Require(key.Length > 0 && !key.Contains('=', StringComparison.Ordinal), $"Meta key '{key}' must not be empty or contain '='");
-            Require(key.Length + value.Length < Limits.MetaCharsMax, $"Meta '{key}' is longer than {Limits.MetaCharsMax} characters");
+            Require(
+                key.Length + value.Length < Platform.Limits.MetaCharsMax,
+                $"Meta '{key}' is longer than {Platform.Limits.MetaCharsMax} characters"
+            );
             Require(Condition.IsLabelName(key), $"Meta key '{key}' has another meaning in queries; choose another one");
         }
 

@@ -5,6 +5,8 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Health;
+using Wetware.Host.Startup;
+using Wetware.Host.Startup.Layers;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 

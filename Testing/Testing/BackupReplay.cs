@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Machines;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
 using Wetware.Raft.Log;

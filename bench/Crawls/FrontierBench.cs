@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Wetware.Bench.Queue;
 using Wetware.Bench.Start;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Crawls;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Wetware.Core;
-using Wetware.Host.Placement;
+using Wetware.Host.Control.Placement;
+using Wetware.Host.Replication;
 
 namespace Wetware.Bench.Groups;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
-using Wetware.Host.Budget;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Budget;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
-using Limits = Wetware.Host.Net.Limits;
+using Limits = Wetware.Host.Platform.Net.Limits;
 
 namespace Wetware.Bench.Rpc;
 
@@ -26,8 +26,8 @@ internal static class AdmissionBench
     {
         var options = RpcOptions.Inline with
         {
-            SilenceMax = TimeSpan.FromSeconds(Limits.SilenceSecondsMax),
-            SendQueueBytesMax = Limits.SendQueueBytesMax,
+            SilenceMax = TimeSpan.FromSeconds(Host.Platform.Net.Limits.SilenceSecondsMax),
+            SendQueueBytesMax = Host.Platform.Net.Limits.SendQueueBytesMax,
         };
         foreach (var load in s_loads)
         {

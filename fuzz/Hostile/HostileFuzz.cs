@@ -27,7 +27,7 @@ internal static class HostileFuzz
     /// </summary>
     private const long HeapBytesMax = 256L << 20;
 
-    /// <summary>The part of a node's memory that all of its peers can take together, as Node/Runtime/Net/Limits.cs says.</summary>
+    /// <summary>The part of a node's memory that all of its peers can take together, as Node/Runtime/Platform/Net/Limits.cs says.</summary>
     private const int PeersShare = 8;
 
     private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(3);

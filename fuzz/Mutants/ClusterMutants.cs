@@ -12,14 +12,14 @@ internal static class ClusterMutants
     [
         new(
             "time-moves-in-a-turn",
-            "Node/Runtime/Loops/EventLoop.cs",
+            "Node/Runtime/Platform/Loops/EventLoop.cs",
             "_turnThread == Environment.CurrentManagedThreadId ? _turnTime : ReadClock()",
             "ReadClock()"
         ),
         new("ready-without-replicas", "Node/Runtime/Health/HealthReport.cs", "|| Blocks(one)", ""),
         new(
             "stop-keeps-votes",
-            "Node/Runtime/Services/Groups/VoteHandover.cs",
+            "Node/Runtime/Control/Groups/VoteHandover.cs",
             "Departure.Leaving : Departure.Stopping",
             "Departure.Leaving : Departure.None"
         ),

@@ -5,7 +5,7 @@ internal static class GroupMutants
 {
     private const string Outbox = "Node/Runtime/Services/Queues/Relay/Outbox.cs";
     private const string Splitter = "Node/Runtime/Services/Queues/Splits/Splitter.cs";
-    private const string Replicas = "Node/Runtime/Placement/Replicas.cs";
+    private const string Replicas = "Node/Runtime/Control/Placement/Replicas.cs";
 
     public static readonly Mutant[] All =
     [

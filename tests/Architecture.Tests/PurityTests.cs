@@ -52,7 +52,7 @@ public class PurityTests
     {
         string[] readings = ["get_UtcNow", "GetUtcNow", "get_Now", "GetTimestamp", "GetElapsedTime", "get_Elapsed", "get_TickCount"];
         var roots = CodeGraph.Instance.Methods.Where(method => NameOf(method).StartsWith(prefix, StringComparison.Ordinal)).ToArray();
-        var offences = Reach(roots, ["Wetware.Host.Loops"]).FindAll(way => readings.Any(way[way.LastIndexOf('.')..].Contains));
+        var offences = Reach(roots, ["Wetware.Host.Platform.Loops"]).FindAll(way => readings.Any(way[way.LastIndexOf('.')..].Contains));
         Assert.NotEmpty(roots);
         Assert.True(offences.Count == 0, string.Join("\n", offences));
     }

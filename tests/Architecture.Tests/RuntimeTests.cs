@@ -9,7 +9,7 @@ public class RuntimeTests
     [Fact]
     public void Replication_knows_no_queue_and_no_other_service()
     {
-        string[] above = ["Wetware.Queue", "Wetware.Protocol.Queues", "Wetware.Host.Services", "Wetware.Host.Machines"];
+        string[] above = ["Wetware.Queue", "Wetware.Protocol.Queues", "Wetware.Host.Services", "Wetware.Host.Control"];
         var replication = CodeGraph.Instance.TypeUses().Where(static type => type.Key.Namespace == "Wetware.Host.Replication").ToList();
 
         Assert.NotEmpty(replication);

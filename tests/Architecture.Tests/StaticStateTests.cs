@@ -72,7 +72,7 @@ public class StaticStateTests
         // The worker of the cluster simulator has a process of its own.
         Assert.Equal(
             [
-                "Wetware.Host.Loops.Heap",
+                "Wetware.Host.Platform.Loops.Heap",
                 "Wetware.Testing.Deterministic.Runs.Isolation",
                 "Wetware.Testing.Deterministic.Runs.Worker",
                 "Wetware.Testing.Deterministic.Scenarios.RuntimeSwitches",

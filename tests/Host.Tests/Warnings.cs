@@ -34,7 +34,7 @@ internal sealed class Warnings : ILoggerFactory, ILogger
             Lines.Enqueue(formatter(state, exception));
         }
 
-        if (eventId.Name == nameof(Host.Log.PeersNotSaved))
+        if (eventId.Name == nameof(Startup.Log.PeersNotSaved))
         {
             Unsaved.TrySetResult();
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Control.Backup;
 using Wetware.Host.Services.Detached;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Changes;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Wetware.Client;
+using Wetware.Host.Control.Backup;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Crawling;
 using Wetware.Host.Services.Queues.Splits;

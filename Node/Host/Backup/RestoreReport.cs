@@ -1,4 +1,4 @@
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Control.Backup;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Sessions;
 using Wetware.Raft.Log;

@@ -1,14 +1,15 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Control.Backup;
+using Wetware.Host.Control.State;
 using Wetware.Host.Migration.Format2;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Queues.Local;
-using Wetware.Host.State;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;

@@ -4,7 +4,7 @@ using Wetware.Core;
 using Wetware.Core.Files;
 using Wetware.Host.Consensus;
 using Wetware.Host.Migration.Format2;
-using Wetware.Host.Storage;
+using Wetware.Host.Platform.Storage;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host.Migration;

@@ -2,8 +2,8 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Crawler.Fetch;
-using Wetware.Host.Loops;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Loops;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;

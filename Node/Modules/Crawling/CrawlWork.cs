@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;

@@ -3,7 +3,7 @@ using System.Threading.RateLimiting;
 using Wetware.Core.Multiformats;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;

@@ -1,12 +1,13 @@
 using System.Diagnostics.Metrics;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Control.Changes;
 using Wetware.Host.Modules;
-using Wetware.Host.Services.Changes;
 using Wetware.Host.Services.Detached;
 using Wetware.Host.Services.Names;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
+using Wetware.Host.Startup.Telemetry;
 using Wetware.Protocol.Changes;
 
 namespace Wetware.Host.Services;

@@ -3,7 +3,7 @@ using Wetware.AspNetCore.Display;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Host.Health;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;

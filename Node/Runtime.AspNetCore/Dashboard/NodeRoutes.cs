@@ -5,8 +5,8 @@ using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host;
+using Wetware.Host.Platform.Settings;
 using Wetware.Host.Sessions;
-using Wetware.Host.Settings;
 
 namespace Wetware.AspNetCore.Dashboard;
 

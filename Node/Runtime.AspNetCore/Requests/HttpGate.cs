@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Sessions;
+using Wetware.Host.Startup;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.AspNetCore.Requests;

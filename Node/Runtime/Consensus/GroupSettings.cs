@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;

@@ -8,7 +8,7 @@ using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Protocol;
 using Wetware.Raft.Log;
 
@@ -342,7 +342,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
             failure is not (null or LogFailedException or DiskFullException or IOException or UnsupportedLevelException or RestartException)
         )
         {
-            Loops.Log.LoopFailed(_logger, "raft", failure);
+            Platform.Loops.Log.LoopFailed(_logger, "raft", failure);
         }
 
         var reason = failure is null ? "the node is stopping" : "the node has failed";

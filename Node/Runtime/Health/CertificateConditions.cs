@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Identity;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Host.Consensus;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;

@@ -1,3 +1,4 @@
+using Wetware.Host.Control.Readiness;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Health;

@@ -4,7 +4,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Health;

@@ -4,9 +4,10 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Hosting;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Host.Health;
 using Wetware.Host.Services.Queues.Recurring;
+using Wetware.Host.Startup;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Hosting;
@@ -120,12 +121,12 @@ internal sealed class HostedNode : HostedConnection
     {
         // Failed cleanups belong to no node, so the host logs them.
         using var ended = new CancellationTokenSource();
-        _ = Rpc.CleanupFailures.WatchAsync(failure => Log.CleanupFailed(_logger, failure), ended.Token);
+        _ = Rpc.CleanupFailures.WatchAsync(failure => Startup.Log.CleanupFailed(_logger, failure), ended.Token);
         await _supervisor.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ended.CancelAsync().ConfigureAwait(false);
         if (_supervisor.Completion.Exception?.InnerException is { } failure)
         {
-            Log.Failed(_logger, failure);
+            Startup.Log.Failed(_logger, failure);
         }
 
         _lifetime.StopApplication();

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
 using Wetware.Client.Hosting;
 using Wetware.Core;
-using Wetware.Host.Machines;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Hosting;

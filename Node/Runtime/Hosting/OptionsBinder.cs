@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Wetware.Core;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Host.Hosting;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Host.Hosting;
 
@@ -67,7 +67,7 @@ internal static class SectionCheck
 
         if (doubt is not null)
         {
-            Founding.Log.FoundsAlone(host.GetRequiredService<ILoggerFactory>().CreateLogger(Usual), doubt);
+            Control.Founding.Log.FoundsAlone(host.GetRequiredService<ILoggerFactory>().CreateLogger(Usual), doubt);
         }
 
         return options;

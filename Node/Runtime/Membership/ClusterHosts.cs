@@ -1,6 +1,6 @@
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Host.Membership;

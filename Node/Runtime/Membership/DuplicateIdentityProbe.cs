@@ -4,7 +4,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Host.Membership;

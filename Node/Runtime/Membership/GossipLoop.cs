@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
 using Wetware.Host.Membership.Boot;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Loops;
+using Wetware.Host.Platform.Net;
 using Wetware.Membership.Gossip;
 using Wetware.Membership.Routing;
 using Wetware.Rpc;
@@ -184,7 +184,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
         if (failure is not null)
         {
-            Loops.Log.LoopFailed(_logger, "membership", failure);
+            Platform.Loops.Log.LoopFailed(_logger, "membership", failure);
             return;
         }
 

@@ -4,7 +4,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Membership.Boot;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Membership.Boot;
 using Wetware.Membership.Gossip;
 

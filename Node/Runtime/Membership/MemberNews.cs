@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Membership.Gossip;
 
 namespace Wetware.Host.Membership;

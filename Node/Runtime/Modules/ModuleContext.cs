@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Loops;
 using Wetware.Host.Membership;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Loops;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Queues;

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Wetware.Client;
 using Wetware.Host.Sessions;
+using Wetware.Host.Startup.Telemetry;
 
 namespace Wetware.Host.Modules;
 

@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Membership;
-using Wetware.Host.Net;
+using Wetware.Host.Platform;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Local;

@@ -1,5 +1,5 @@
 using Wetware.Client;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Modules;
 

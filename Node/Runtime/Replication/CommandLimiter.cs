@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core.Threading;
-using Wetware.Host.Budget;
+using Wetware.Host.Platform.Budget;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Replication;

@@ -7,7 +7,7 @@ using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol;
 using Wetware.Rpc;
 

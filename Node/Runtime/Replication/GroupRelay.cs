@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host.Placement;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Replication;

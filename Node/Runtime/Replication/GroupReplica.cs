@@ -5,7 +5,7 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Health;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 

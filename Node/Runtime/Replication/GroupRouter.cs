@@ -4,8 +4,7 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
-using Wetware.Host.Loops;
-using Wetware.Host.Placement;
+using Wetware.Host.Platform.Loops;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 

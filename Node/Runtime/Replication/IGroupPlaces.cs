@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Host.Placement;
 
 namespace Wetware.Host.Replication;
 

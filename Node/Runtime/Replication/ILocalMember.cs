@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Snapshots;

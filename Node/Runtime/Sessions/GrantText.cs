@@ -1,7 +1,7 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Text;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Host.Sessions;
 

@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Text;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Host.Sessions;
 

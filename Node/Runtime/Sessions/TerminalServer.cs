@@ -45,7 +45,7 @@ internal sealed class TerminalServer(
         if (rights is null || rights.IsNone)
         {
             refusal ??= $"{rights!.Rule} grants it nothing";
-            Net.Metrics.ConnectionsRefused.Add(1);
+            Platform.Net.Metrics.ConnectionsRefused.Add(1);
             Log.LoginRefused(logger, account.ToString(), refusal);
             throw new RpcException($"login of peer {account} denied: {refusal}");
         }

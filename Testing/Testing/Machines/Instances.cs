@@ -1,4 +1,4 @@
-using Wetware.Host.Machines;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Testing.Machines;

@@ -1,7 +1,7 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
-using Wetware.Host.Placement;
+using Wetware.Host.Control.Placement;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 

@@ -10,15 +10,17 @@ internal sealed record MutationScope(string Project, params string[] Paths)
     public static MutationScope ControlPlane { get; } =
         new(
             "Node/Runtime",
-            "Founding/",
-            "Placement/",
+            "Control/Founding/",
+            "Control/Groups/",
+            "Control/Placement/",
+            "Control/Upgrades/",
             "Consensus/Membership/",
             "Replication/GroupPeers",
+            "Replication/GroupPlace",
             "Replication/GroupRelay",
             "Replication/GroupRouter",
             "Replication/MemberPulse",
-            "Services/Groups/",
-            "Services/Upgrades/"
+            "Services/GroupDirectory"
         );
 
     public static MutationScope ClientRetries { get; } =

@@ -1,12 +1,11 @@
 using System.Buffers;
 using Wetware.Core;
-using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Placement;
+using Wetware.Host.Control.Backup;
+using Wetware.Host.Control.State;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Splits;
-using Wetware.Host.State;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;

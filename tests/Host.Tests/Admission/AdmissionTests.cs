@@ -203,7 +203,7 @@ public sealed class AdmissionTests : IDisposable
         using var next = PeerKey.Create();
         var (peer, end) = (_cluster.Identity("peer").Peer, DateTimeOffset.UtcNow.AddDays(1));
         var options = WetwareOptions.Default with { Authority = _cluster.Authority.Peer.ToString() };
-        var admission = new Host.Admission.ClusterAdmission(PeerId.None, options, TimeProvider.System);
+        var admission = new Access.ClusterAdmission(PeerId.None, options, TimeProvider.System);
         foreach (var issuer in new[] { _cluster.Authority, next })
         {
             Assert.Null(admission.Refuse(peer, MembershipCertificate.Issue(issuer, "ww", peer, end, ["node"]), asNode: true));

@@ -1,5 +1,5 @@
 using Wetware.Client;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 
 namespace Wetware.Host.Tests.Admission;
 

@@ -1,7 +1,7 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 
 namespace Wetware.Host.Tests.Admission;
 

@@ -1,6 +1,6 @@
 using Wetware.Client.Identity;
 using Wetware.Host.Backup;
-using Wetware.Host.Storage;
+using Wetware.Host.Platform.Storage;
 
 namespace Wetware.Host.Tests.Admission;
 

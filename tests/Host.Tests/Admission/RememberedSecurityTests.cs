@@ -1,7 +1,7 @@
 using System.Text;
 using Wetware.Core;
 using Wetware.Core.Identity;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Host.Backup;
 
 namespace Wetware.Host.Tests.Admission;

@@ -3,8 +3,8 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
 using Wetware.Host.Membership.Boot;
+using Wetware.Host.Platform.Loops;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Tests.Boot;

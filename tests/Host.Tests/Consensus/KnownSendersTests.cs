@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Wetware.Core;
-using Wetware.Host.Services.Members;
+using Wetware.Host.Control.Members;
 
 namespace Wetware.Host.Tests.Consensus;
 

@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.Snapshots;
-using Wetware.Host.Services.Members;
+using Wetware.Host.Control.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;

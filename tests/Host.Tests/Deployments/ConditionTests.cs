@@ -1,7 +1,8 @@
 using Wetware.Capnp;
 using Wetware.Core;
+using Wetware.Host.Control.Readiness;
 using Wetware.Host.Health;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Control.Digests;
+using Wetware.Host.Platform.Storage;
 using Wetware.Host.Services.Blobs;
-using Wetware.Host.Services.Digests;
-using Wetware.Host.Storage;
 
 namespace Wetware.Host.Tests.Folders;
 

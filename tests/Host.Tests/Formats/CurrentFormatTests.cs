@@ -24,7 +24,7 @@ public class CurrentFormatTests
         var stored = Convert.FromHexString(
             "0200000000000000050000000010000003020101000000000100000000000000000000000000000007000000000000000900000000000000"
         );
-        var place = Placement.GroupPlace.Decode(stored);
+        var place = Replication.GroupPlace.Decode(stored);
         Assert.True(place is { Replicas: 3, Epoch: 1, IsEmptied: true, Wanted: [{ Value: 7 }], Spares: [{ Value: 9 }], Leaving: [] });
         Assert.Equal(stored, place.Encode());
     }

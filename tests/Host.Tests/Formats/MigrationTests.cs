@@ -7,7 +7,7 @@ using Wetware.Core;
 using Wetware.Formats;
 using Wetware.Host.Backup;
 using Wetware.Host.Migration;
-using Wetware.Host.Storage;
+using Wetware.Host.Platform.Storage;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 using static Wetware.Formats.ItemText;

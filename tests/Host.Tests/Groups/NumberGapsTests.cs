@@ -1,4 +1,4 @@
-using Wetware.Host.Backup;
+using Wetware.Host.Control.Backup;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Protocol.Queues;

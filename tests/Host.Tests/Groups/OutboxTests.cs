@@ -4,6 +4,7 @@ using Wetware.Core.Identity;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Control.Backup;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Relay;

@@ -1,5 +1,6 @@
 using Wetware.Core;
-using Wetware.Host.Placement;
+using Wetware.Host.Control.Placement;
+using Wetware.Host.Replication;
 using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Groups;

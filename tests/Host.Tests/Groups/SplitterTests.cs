@@ -6,6 +6,7 @@ using Wetware.Fuzz.Raft;
 using Wetware.Host.Backup;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Control.Backup;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;

@@ -5,7 +5,7 @@ using Wetware.Client;
 using Wetware.Client.Hosting;
 using Wetware.Core;
 using Wetware.Fuzz.Processes;
-using Wetware.Host.Admission;
+using Wetware.Host.Access;
 using Wetware.Host.Consensus;
 using Wetware.Host.Hosting;
 using Wetware.Protocol.Members;

@@ -1,6 +1,6 @@
 using Wetware.Core;
-using Wetware.Host.Budget;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Platform.Budget;
 
 namespace Wetware.Host.Tests.Hosting;
 

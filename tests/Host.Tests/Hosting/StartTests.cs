@@ -1,9 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Wetware.Fuzz.Processes;
-using Wetware.Host.Founding;
-using Wetware.Host.Net;
+using Wetware.Host.Control.Founding;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Services.Queues.Local;
+using Wetware.Host.Startup;
 using Wetware.Protocol;
 using Wetware.Protocol.Routing;
 

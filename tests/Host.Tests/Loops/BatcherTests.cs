@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Wetware.Core.Threading;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Tests.Loops;
 

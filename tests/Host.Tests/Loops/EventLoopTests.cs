@@ -1,4 +1,4 @@
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Tests.Loops;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Tests.Loops;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
-using Wetware.Host.Machines;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Testing;

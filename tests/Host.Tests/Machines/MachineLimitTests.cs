@@ -2,9 +2,9 @@ using System.Buffers;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Backup;
-using Wetware.Host.Budget;
 using Wetware.Host.Consensus.Alarms;
-using Wetware.Host.Machines;
+using Wetware.Host.Platform.Budget;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Machines;
 
@@ -48,9 +48,13 @@ public sealed class MachineLimitTests : IAsyncDisposable
 
         // The size of a job is only declared.
         var runner = (MachineRunner)Slot.State!;
-        var job = runner.CallAsync(static core => core.Commands, (int)Host.Machines.Limits.BacklogBytesMax);
+        var job = runner.CallAsync(static core => core.Commands, (int)Host.Services.Machines.Runner.Limits.BacklogBytesMax);
         Assert.True(runner.IsBacklogged);
-        Assert.InRange(runner.BytesHeld, Host.Machines.Limits.BacklogBytesMax, Host.Machines.Limits.BacklogBytesMax + 4_096);
+        Assert.InRange(
+            runner.BytesHeld,
+            Host.Services.Machines.Runner.Limits.BacklogBytesMax,
+            Host.Services.Machines.Runner.Limits.BacklogBytesMax + 4_096
+        );
         await using (
             var impatient = await WetwareClient.ConnectAsync(
                 Options.Listen,

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Wetware.Core;
-using Wetware.Host.Machines;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
 using Wetware.Testing;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Wetware.Core.Threading;
-using Wetware.Host.Machines;
+using Wetware.Host.Services.Machines.Runner;
 
 namespace Wetware.Host.Tests.Machines;
 

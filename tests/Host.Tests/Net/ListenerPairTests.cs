@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Wetware.Core;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 
 namespace Wetware.Host.Tests.Net;
 

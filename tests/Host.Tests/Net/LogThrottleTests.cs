@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 
 namespace Wetware.Host.Tests.Net;
 

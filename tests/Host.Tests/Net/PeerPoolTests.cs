@@ -3,7 +3,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Tests.Stories;
 using Wetware.Rpc;
 

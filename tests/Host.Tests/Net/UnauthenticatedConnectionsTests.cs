@@ -1,5 +1,5 @@
 using System.Net;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 
 namespace Wetware.Host.Tests.Net;
 

@@ -19,7 +19,7 @@ public sealed class AccountLimiterTests
     [Fact]
     public async Task A_flood_of_lists_delays_no_other_account_and_leaves_nothing_when_it_is_canceled()
     {
-        var shared = new AccountLimiter.Shared(Budget.MemoryBudget.Process);
+        var shared = new AccountLimiter.Shared(Platform.Budget.MemoryBudget.Process);
         var (flooder, other) = (new AccountLimiter(shared), new AccountLimiter(shared));
         using var stop = new CancellationTokenSource();
         var flood = Enumerable.Range(0, 50).Select(_ => flooder.ForListAsync(stop.Token).AsTask()).ToArray();

@@ -1,6 +1,6 @@
 using Wetware.Core;
+using Wetware.Host.Platform.Settings;
 using Wetware.Host.Sessions;
-using Wetware.Host.Settings;
 
 namespace Wetware.Host.Tests.Settings;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Backup;
+using Wetware.Host.Control.Backup;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Splits;

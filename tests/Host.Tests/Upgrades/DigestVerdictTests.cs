@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
-using Wetware.Host.Services.Digests;
+using Wetware.Host.Control.Digests;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Tests.Upgrades;

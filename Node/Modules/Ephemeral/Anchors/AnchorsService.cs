@@ -1,6 +1,6 @@
 using Wetware.Client;
-using Wetware.Host.Budget;
 using Wetware.Host.Membership;
+using Wetware.Host.Platform.Budget;
 using Wetware.Host.Sessions;
 
 namespace Wetware.Host.Services.Anchors;

@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Budget;
+using Wetware.Host.Platform.Budget;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
 

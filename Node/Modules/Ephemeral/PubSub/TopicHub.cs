@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
-using Wetware.Host.Budget;
+using Wetware.Host.Platform.Budget;
 using Wetware.Host.Sessions;
 using Wetware.Membership.Gossip;
 using Wetware.Protocol;

@@ -1,9 +1,9 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host.Control.Changes;
 using Wetware.Host.Modules;
 using Wetware.Host.Replication;
-using Wetware.Host.Services.Changes;
 using Wetware.Host.Services.Processes;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;

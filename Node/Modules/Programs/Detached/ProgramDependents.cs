@@ -1,7 +1,7 @@
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Control.Changes;
 using Wetware.Host.Modules;
-using Wetware.Host.Services.Changes;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Wetware.Client;
-using Wetware.Host.Loops;
 using Wetware.Host.Modules;
+using Wetware.Host.Platform.Loops;
 using Wetware.Host.Services.Processes;
 
 namespace Wetware.Host.Services.Detached;

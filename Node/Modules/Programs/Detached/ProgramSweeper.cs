@@ -1,5 +1,5 @@
-using Wetware.Host.Loops;
 using Wetware.Host.Modules;
+using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Services.Detached;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Loops;
 using Wetware.Host.Membership;
+using Wetware.Host.Platform.Loops;
 using Wetware.Host.Services.Processes;
 
 namespace Wetware.Host.Services.Names;

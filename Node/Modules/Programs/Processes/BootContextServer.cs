@@ -2,7 +2,7 @@ using System.Threading.RateLimiting;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;

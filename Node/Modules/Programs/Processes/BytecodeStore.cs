@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;

@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
 

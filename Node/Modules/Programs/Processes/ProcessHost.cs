@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Budget;
+using Wetware.Host.Platform.Budget;
 using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Processes;

@@ -1,5 +1,5 @@
-using Wetware.Host.Budget;
-using Wetware.Host.Settings;
+using Wetware.Host.Platform.Budget;
+using Wetware.Host.Platform.Settings;
 using Wetware.Wasm;
 using Wetware.Wasm.Wasi;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Services.Processes;
 

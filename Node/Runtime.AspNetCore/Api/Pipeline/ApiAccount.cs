@@ -5,6 +5,7 @@ using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Sessions;
+using Wetware.Host.Startup;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 

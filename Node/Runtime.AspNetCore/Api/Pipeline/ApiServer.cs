@@ -5,8 +5,9 @@ using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Requests;
 using Wetware.Core;
 using Wetware.Host;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Sessions;
+using Wetware.Host.Startup;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host.Budget;
+using Wetware.Host.Platform.Budget;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Queues;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Consensus.Membership;

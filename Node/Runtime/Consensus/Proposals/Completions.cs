@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Wetware.Core.Threading;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Consensus.Proposals;

@@ -5,7 +5,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Snapshots;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Health;
 using Wetware.Raft;
 using Wetware.Raft.Log;

@@ -3,7 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Threading;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Loops;
+using Wetware.Host.Platform.Net;
 using Wetware.Membership;
 using Wetware.Membership.Boot;
 

@@ -3,7 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Wetware.Client.Net;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Wetware.Core;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Wetware.Core;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;

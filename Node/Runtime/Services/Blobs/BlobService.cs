@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Membership;
+using Wetware.Host.Platform;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Sessions;
 

@@ -1,7 +1,7 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Loops;
 using Wetware.Host.Membership;
+using Wetware.Host.Platform.Loops;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Blobs;
 

@@ -1,8 +1,8 @@
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host.Machines;
+using Wetware.Host.Control.Machines;
 using Wetware.Host.Replication;
-using Wetware.Host.Services.Groups;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;

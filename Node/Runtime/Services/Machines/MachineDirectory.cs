@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Queues;
 

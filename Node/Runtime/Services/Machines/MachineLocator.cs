@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Host.Replication;
-using Wetware.Host.Services.Groups;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;

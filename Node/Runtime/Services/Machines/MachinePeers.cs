@@ -1,6 +1,5 @@
 using Wetware.Capnp;
 using Wetware.Core;
-using Wetware.Host.Placement;
 using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;

@@ -1,7 +1,7 @@
 using Wetware.Host.Consensus;
-using Wetware.Host.Loops;
-using Wetware.Host.Machines;
+using Wetware.Host.Platform.Loops;
 using Wetware.Host.Replication;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 

@@ -1,5 +1,5 @@
 using Wetware.Host.Consensus;
-using Wetware.Host.Machines;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;

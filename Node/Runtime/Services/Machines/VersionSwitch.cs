@@ -1,5 +1,4 @@
-using Wetware.Host.Placement;
-using Wetware.Host.Services.Groups;
+using Wetware.Host.Replication;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Services.Machines;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Replication;
 using Wetware.Protocol.Queues;
 

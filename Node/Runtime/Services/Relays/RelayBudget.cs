@@ -1,7 +1,7 @@
 using System.Threading.RateLimiting;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 
 namespace Wetware.Host.Services.Relays;
 

@@ -1,7 +1,7 @@
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;

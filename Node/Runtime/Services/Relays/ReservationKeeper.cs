@@ -3,7 +3,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Relays;

@@ -1,8 +1,7 @@
 using Wetware.Core;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
-using Wetware.Host.Placement;
+using Wetware.Host.Control.Groups;
 using Wetware.Host.Replication;
-using Wetware.Host.Services.Groups;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;

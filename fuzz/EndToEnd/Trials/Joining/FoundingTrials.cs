@@ -1,7 +1,7 @@
 using Wetware.Core;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
 using Wetware.Host.Consensus.Alarms;
-using Wetware.Host.Founding;
+using Wetware.Host.Control.Founding;
 using Wetware.Host.Membership;
 using Wetware.Membership.Routing;
 using Wetware.Protocol;

@@ -1,8 +1,8 @@
 using Wetware.Core.Multiformats;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Founding;
-using Wetware.Host.Loops;
+using Wetware.Host.Control.Founding;
+using Wetware.Host.Platform.Loops;
 using Wetware.Membership.Routing;
 using Wetware.Protocol.Members;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Wetware.Core;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
-using Wetware.Host.Placement;
+using Wetware.Host.Control.Placement;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;

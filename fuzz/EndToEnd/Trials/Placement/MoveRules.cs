@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Wetware.Core;
-using Wetware.Host.Placement;
+using Wetware.Host.Control.Placement;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 

@@ -2,7 +2,8 @@ using System.Collections.Immutable;
 using Wetware.Core;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
 using Wetware.Host.Consensus;
-using Wetware.Host.Placement;
+using Wetware.Host.Control.Placement;
+using Wetware.Host.Replication;
 using Wetware.Protocol;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 

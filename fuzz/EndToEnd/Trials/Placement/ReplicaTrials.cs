@@ -1,6 +1,6 @@
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
 using Wetware.Host.Consensus;
-using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Raft;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 

@@ -1,8 +1,8 @@
 using Wetware.Core;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Placement;
-using Wetware.Host.Services.Groups;
+using Wetware.Host.Control.Groups;
+using Wetware.Host.Control.Placement;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;

@@ -3,7 +3,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Placement;
+using Wetware.Host.Replication;
 using Wetware.Membership.Routing;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Stubs;

@@ -4,7 +4,7 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Alarms;
-using Wetware.Host.State;
+using Wetware.Host.Control.State;
 using Wetware.Protocol;
 using Wetware.Queue;
 using Wetware.Raft;

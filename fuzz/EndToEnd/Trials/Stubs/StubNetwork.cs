@@ -6,7 +6,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
-using Wetware.Host.Net;
+using Wetware.Host.Platform.Net;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 

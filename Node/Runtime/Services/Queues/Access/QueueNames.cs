@@ -1,4 +1,4 @@
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues.Access;

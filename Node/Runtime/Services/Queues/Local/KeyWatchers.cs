@@ -1,7 +1,7 @@
 using System.Collections;
 using Wetware.Core;
 using Wetware.Host.Consensus;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 

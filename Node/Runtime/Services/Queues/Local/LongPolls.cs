@@ -1,6 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 

@@ -3,7 +3,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.StateMachines;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
 using Wetware.Queue.Storage;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Services.Queues.Recurring;
 

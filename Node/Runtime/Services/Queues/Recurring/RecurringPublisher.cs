@@ -5,7 +5,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
-using Wetware.Host.Loops;
+using Wetware.Host.Platform.Loops;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Services.Queues.Recurring;

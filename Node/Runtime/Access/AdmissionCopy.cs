@@ -1,0 +1,117 @@
+using System.Collections.Concurrent;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Rpc;
+using Results = Wetware.Protocol.Wire.Consensus.AdmissionResults;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// Copies the revocations and the policy between nodes, for those whose replica is new, behind or removed. Safe for concurrent use.
+/// </summary>
+/// <param name="admission">Decides which nodes are believed.</param>
+/// <param name="book">Receives the statements of the authority.</param>
+/// <param name="policy">Receives the policy.</param>
+/// <param name="policies">The policy in this node's replica.</param>
+/// <param name="isReady">Returns whether that replica is up to date.</param>
+internal sealed class AdmissionCopy(
+    ClusterAdmission admission,
+    RevocationBook book,
+    PolicyWatch policy,
+    PolicyBook policies,
+    Func<bool> isReady
+)
+{
+    /// <summary>The most statements in one answer. Each has a few hundred bytes.</summary>
+    private const int PageMax = 256;
+
+    /// <summary>The most nodes whose position is remembered. Strangers can have any number of keys.</summary>
+    private const int SourcesMax = 1_024;
+
+    /// <summary>How many statements each node has given to this one.</summary>
+    private readonly ConcurrentDictionary<(PeerId Peer, bool IsMember), uint> _copied = new();
+
+    /// <summary>Whether there is nothing to copy, because every peer belongs to the cluster.</summary>
+    public bool IsOpen => admission.IsOpen;
+
+    /// <summary>Answers another node.</summary>
+    public async ValueTask AnswerAsync(CallContext<Protocol.Wire.Consensus.AdmissionParams.Reader, Results.Builder> call)
+    {
+        var knowsPolicy = isReady();
+        var (text, version) = knowsPolicy ? await policies.ReadAsync(0, isLinear: false).ConfigureAwait(false) : default;
+        var page = admission.Authorities.Statements.Skip((int)Math.Min(call.Params.From, int.MaxValue)).Take(PageMax).ToArray();
+        var results = call.Results;
+        var wire = results.InitStatements(page.Length);
+        for (var i = 0; i < page.Length; i++)
+        {
+            wire.SetData(i, page[i].Span);
+        }
+
+        results.SetPolicy(text ?? "");
+        results.PolicyVersion = version;
+        results.KnowsPolicy = knowsPolicy;
+        results.IsClosed = !IsOpen;
+        results.KnowsAccess = true;
+    }
+
+    /// <summary>Asks another node. It need not be admitted: its certificate may be from a successor that this node has missed.</summary>
+    /// <exception cref="WetwareException">The node does not answer.</exception>
+    public async Task CopyAsync(RemoteNode other, CancellationToken limit)
+    {
+        while (!IsOpen && await CopyPageAsync(other, limit).ConfigureAwait(false))
+        {
+            limit.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <summary>Drops the policy that was copied from another node. Called once this node's own replica is up to date.</summary>
+    public void Withdraw() => policy.Offer(null);
+
+    /// <returns>Whether there may be more.</returns>
+    private async Task<bool> CopyPageAsync(RemoteNode other, CancellationToken limit)
+    {
+        var source = (other.Peer, IsMember: admission.Refuse(other.Peer, default, asNode: true) is null);
+        var from = _copied.GetValueOrDefault(source);
+        try
+        {
+            using var answer = other.Consensus.Admission(from, limit);
+            var count = Take(await answer.ConfigureAwait(false), source.IsMember);
+            if (_copied.Count >= SourcesMax)
+            {
+                _copied.Clear();
+            }
+
+            _copied[source] = from + (uint)count;
+            return count == PageMax;
+        }
+        catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// Accepts a page of statements, and returns their number. From a node that is not admitted, it takes no policy, and only
+    /// statements signed by a known key of the authority.
+    /// </summary>
+    private int Take(Results.Reader results, bool isMember)
+    {
+        var count = Math.Min(results.Statements.Count, PageMax);
+        for (var i = 0; i < count; i++)
+        {
+            var statement = results.Statements[i].Span;
+            if (isMember || admission.Authorities.IndexOf(MembershipCertificate.SignerOf(statement)) >= 0)
+            {
+                book.Accept(statement);
+            }
+        }
+
+        if (isMember && results.KnowsPolicy)
+        {
+            policy.Offer(new StoredPolicy(results.Policy.ToString(), results.PolicyVersion));
+        }
+
+        return count;
+    }
+}

@@ -1,0 +1,139 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Wetware.Core;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// The keys that can sign certificates, and the peers that they have revoked. Each key names the next one, and only a later key can end an
+/// earlier one. All nodes accept the same statements in the same order. So they agree on the revoked peers, whichever key of the chain is
+/// in their options. Safe for concurrent use.
+/// </summary>
+/// <param name="ns">The cluster's name.</param>
+/// <param name="first">The key of the options; none if the cluster has no authority.</param>
+internal sealed class Authorities(string ns, PeerId first)
+{
+    /// <summary>Statements of unknown keys that are kept. Further ones are dropped, so that a bad member cannot fill the memory.</summary>
+    private const int UnprovenMax = 65_536;
+
+    private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<PeerId, byte> _revoked = new();
+
+    /// <summary>Statements of keys that may turn out to precede the first one; null once its predecessor is known.</summary>
+    private List<Statement>? _unproven = [];
+    private ImmutableArray<PeerId> _keys = first.IsNone ? [] : [first];
+
+    /// <summary>Whether the cluster has no authority.</summary>
+    public bool IsNone => first.IsNone;
+
+    /// <summary>The key that has no successor. There must be an authority.</summary>
+    public PeerId Newest => _keys[^1];
+
+    /// <summary>The statements that had an effect, in their order. Accepting them again restores this object.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Statements { get; private set; } = [];
+
+    /// <summary>Those of the statements that name a successor.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Successions { get; private set; } = [];
+
+    /// <summary>The place of a key among those that can sign certificates, the newest last; negative if it cannot.</summary>
+    public int IndexOf(in PeerId key) => _keys.IndexOf(key);
+
+    public bool IsRevoked(in PeerId peer) => _revoked.ContainsKey(peer);
+
+    /// <summary>Parses a statement that a client asks to store. It can be repeated.</summary>
+    /// <exception cref="WetwareException">It would have no effect on some node.</exception>
+    public Statement Check(ReadOnlySpan<byte> bytes)
+    {
+        var keys = _keys;
+        var statement = Statement.Open(bytes, ns);
+        var refusal = statement switch
+        {
+            _ when IsNone =>
+                "this cluster has no authority; take the peer out of --allow on every node, or restrict it with 'ww policy set'",
+            _ when statement is null || !keys.Contains(statement.Signer) => "the statement is not signed by this cluster's authority",
+            { IsRevocation: false } when keys is [.., var last, var next] && (last, next) == (statement.Signer, statement.Peer) => null,
+            _ when statement.Signer != keys[^1] => $"key {statement.Signer} was replaced; sign with its successor {keys[^1]}",
+            { IsRevocation: true } => statement.Peer == keys[^1] ? "the authority cannot end itself; replace it first" : null,
+            { IsMutual: false } => "the new key must sign the succession too",
+            _ => keys.Contains(statement.Peer) || IsRevoked(statement.Peer)
+                ? $"key {statement.Peer} was used before; take a new one"
+                : null,
+        };
+        return refusal is null ? statement! : throw new WetwareException(FailureReason.Denied, refusal);
+    }
+
+    /// <summary>Adds the next stored statement.</summary>
+    /// <returns>The statements that have an effect from now on; none if this one is invalid or was known.</returns>
+    public IReadOnlyList<Statement> Accept(ReadOnlySpan<byte> bytes)
+    {
+        if (Statement.Open(bytes, ns) is not { } statement)
+        {
+            return [];
+        }
+
+        lock (_gate)
+        {
+            var accepted =
+                !_keys.Contains(statement.Signer) ? Inherit(statement)
+                : TryApply(statement) ? [statement]
+                : [];
+            Statements = Statements.ToImmutableList().AddRange(accepted.Select(static one => one.Bytes));
+            Successions = Successions
+                .ToImmutableList()
+                .AddRange(accepted.Where(static one => !one.IsRevocation).Select(static one => one.Bytes));
+            Invariant.Check(_keys.IsEmpty == IsNone);
+            return accepted;
+        }
+    }
+
+    private bool TryApply(Statement statement)
+    {
+        var signer = statement.Signer;
+        var peer = statement.Peer;
+        Invariant.Check(_gate.IsHeldByCurrentThread && _keys.Contains(signer));
+        var applies = statement.IsRevocation
+            ? _keys.IndexOf(peer) < _keys.IndexOf(signer) && _revoked.TryAdd(peer, 0)
+            : signer == _keys[^1] && !_keys.Contains(peer) && !IsRevoked(peer);
+        if (applies)
+        {
+            _keys = statement.IsRevocation ? _keys.Remove(peer) : _keys.Add(peer);
+        }
+
+        return applies;
+    }
+
+    /// <summary>
+    /// Keeps a statement of an unknown key until one proves that the configured first key is a successor. Then it returns the
+    /// successions and revocations of the earlier keys, which now take effect.
+    /// </summary>
+    private List<Statement> Inherit(Statement statement)
+    {
+        var isProof = statement.IsMutual && statement.Peer == first && _keys.Contains(first);
+        if (_unproven is null || (!isProof && _unproven.Count == UnprovenMax))
+        {
+            return [];
+        }
+
+        _unproven.Add(statement);
+        if (!isProof)
+        {
+            return [];
+        }
+
+        var inherited = new List<Statement>();
+        var key = first;
+        foreach (var earlier in Enumerable.Reverse(_unproven))
+        {
+            if (earlier.IsRevocation ? earlier.Signer == key && _revoked.TryAdd(earlier.Peer, 0) : earlier.IsMutual && earlier.Peer == key)
+            {
+                inherited.Add(earlier);
+                key = earlier.Signer;
+            }
+        }
+
+        Invariant.Check(inherited.Count > 0);
+        _unproven = null;
+        inherited.Reverse();
+        return inherited;
+    }
+}

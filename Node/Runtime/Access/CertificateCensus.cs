@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Core.Identity;
+
+namespace Wetware.Host.Access;
+
+/// <summary>The certificates whose expiry an operator must know of. Safe for concurrent use.</summary>
+internal sealed class CertificateCensus(ClusterAdmission admission, CertificateWatch own, Func<PeerId, bool> isMember, TimeProvider time)
+{
+    /// <summary>The nodes for whose accounts this node has acted. The authority has certified each, which limits their number.</summary>
+    private readonly ConcurrentDictionary<PeerId, byte> _accounts = new();
+
+    public DateTimeOffset Now => time.GetUtcNow();
+
+    /// <summary>The certificate that this node presents; null if it has none, or needs none.</summary>
+    public MembershipCertificate? Own => OfNode(own.Peer);
+
+    /// <summary>
+    /// The certificates of the clients that have been seen, without those that have expired long ago. A former member is a client while its
+    /// account is in use, for example by a detached program that it has started.
+    /// </summary>
+    public IEnumerable<MembershipCertificate> Clients
+    {
+        get
+        {
+            var oldest = Now - CertificateLimits.Retention;
+            return admission.Certificates.Where(one => one.End >= oldest && HasAccount(one) && !(IsOfNode(one) && IsMember(one.Peer)));
+        }
+    }
+
+    public bool IsMember(PeerId peer) => peer == own.Peer || isMember(peer);
+
+    public bool IsRevoked(PeerId peer) => admission.Authorities.IsRevoked(peer);
+
+    /// <summary>Notes that this node acts for an account that is not connected.</summary>
+    public void NoteAccount(MembershipCertificate? certificate)
+    {
+        if (certificate is not null && IsOfNode(certificate) && certificate.Peer != own.Peer)
+        {
+            _accounts.TryAdd(certificate.Peer, 0);
+        }
+    }
+
+    /// <summary>Whether sessions depend on a certificate. The authority signs one for its own key anew for each login.</summary>
+    public bool HasAccount(MembershipCertificate certificate) =>
+        IsOfNode(certificate) ? _accounts.ContainsKey(certificate.Peer) : certificate.Peer != certificate.Issuer;
+
+    /// <summary>The certificate of a node; null if none is known, or it needs none.</summary>
+    public MembershipCertificate? OfNode(in PeerId peer) =>
+        (peer == own.Peer ? own.Current : admission.CertificateOf(peer)) is { } known && admission.NeedsCertificate(peer) ? known : null;
+
+    private static bool IsOfNode(MembershipCertificate certificate) => certificate.Roles.Contains(MembershipCertificate.NodeRole);
+}

@@ -1,0 +1,216 @@
+using System.Collections.Concurrent;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// Decides which peers belong to the cluster, by the options of the node: the listed peers, and those with a certificate of the cluster's
+/// authority. Without a list and an authority, all peers belong to it. Revoked keys never do. Safe for concurrent use.
+/// </summary>
+internal sealed class ClusterAdmission : IAdmission
+{
+    /// <summary>Bytes of the largest certificate that is kept although it cannot be checked yet.</summary>
+    private const int EarlyBytesMax = 2_048;
+
+    /// <summary>How long a login can wait for the policy. It is shorter than the time in which a connection must log in.</summary>
+    private static readonly TimeSpan s_policyTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly PeerId _self;
+    private readonly string _ns;
+    private readonly HashSet<PeerId> _listed = [];
+    private readonly AccountLimiter.Shared _permits;
+    private readonly OpenRights _rights;
+    private readonly TimeProvider _clock;
+
+    /// <summary>
+    /// The certificates that peers have presented. Invariant: the authority signed all of them, which limits their number.
+    /// </summary>
+    private readonly ConcurrentDictionary<PeerId, MembershipCertificate> _shown = new();
+
+    /// <summary>
+    /// Certificates that peers have presented from an issuer that this node does not know yet. They are kept for later, because a
+    /// peer's record is read only once.
+    /// </summary>
+    private readonly ConcurrentDictionary<PeerId, byte[]> _early = new();
+
+    /// <param name="self">This node, which always belongs to the cluster.</param>
+    /// <param name="options">The validated options.</param>
+    /// <param name="clock">The clock for the validity of certificates.</param>
+    public ClusterAdmission(in PeerId self, RuntimeOptions options, TimeProvider clock)
+    {
+        _self = self;
+        _ns = options.Namespace;
+        _clock = clock;
+        Authorities = new Authorities(options.Namespace, options.Authority is { } first ? PeerId.Parse(first) : PeerId.None);
+        foreach (var peer in options.Allow)
+        {
+            _listed.Add(PeerId.Parse(peer));
+        }
+
+        Rules = new GrantRules(options, _listed);
+        _permits = new AccountLimiter.Shared(options.Budget);
+        _rights = new OpenRights(Rules, _permits);
+    }
+
+    /// <summary>Whether every peer that can connect belongs to the cluster.</summary>
+    public bool IsOpen => Authorities.IsNone && _listed.Count == 0;
+
+    /// <summary>The keys of the authority, and the revoked peers.</summary>
+    public Authorities Authorities { get; }
+
+    /// <summary>Decides what accounts can do.</summary>
+    public GrantRules Rules { get; }
+
+    /// <summary>The known certificates by which peers are admitted, or were until these expired.</summary>
+    public IEnumerable<MembershipCertificate> Certificates => _shown.Select(static one => one.Value).Where(Counts);
+
+    /// <summary>Whether a peer is admitted only with a certificate: it is neither in the allow list nor revoked.</summary>
+    public bool NeedsCertificate(in PeerId peer) => !Authorities.IsNone && !_listed.Contains(peer) && !Authorities.IsRevoked(peer);
+
+    /// <summary>Whether a certificate admits its peer until it expires.</summary>
+    public bool Counts(MembershipCertificate certificate) =>
+        NeedsCertificate(certificate.Peer) && Authorities.IndexOf(certificate.Issuer) >= 0;
+
+    /// <summary>Whether a certificate replaces another one of its peer, which may be null.</summary>
+    public bool Outranks(MembershipCertificate certificate, MembershipCertificate? other) =>
+        other is null || Rank(certificate).CompareTo(Rank(other)) > 0;
+
+    /// <summary>Remembers a certificate that did not come from its peer, if it is of the authority and the best one of that peer.</summary>
+    public void Learn(MembershipCertificate certificate)
+    {
+        if (Authorities.IndexOf(certificate.Issuer) >= 0)
+        {
+            _shown.AddOrUpdate(certificate.Peer, certificate, (_, known) => Outranks(certificate, known) ? certificate : known);
+        }
+    }
+
+    public string? Refuse(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
+    {
+        if (peer == _self)
+        {
+            return null;
+        }
+
+        if (Authorities.IsRevoked(peer))
+        {
+            return "its key was revoked";
+        }
+
+        return WhyNoMember(peer, certificate, asNode)
+            ?? (
+                asNode && !Rules.Decide(peer, CertificateOf(peer)).Includes(ServiceNames.Peering)
+                    ? "the session policy does not let it be a node"
+                    : null
+            );
+    }
+
+    /// <summary>Returns the rights of an accepted peer. Clients of a new node wait until it has received the cluster's policy.</summary>
+    /// <exception cref="WetwareException">The policy did not arrive in time.</exception>
+    public async ValueTask<SessionRights> RightsOfAsync(PeerId peer)
+    {
+        if (!Rules.IsKnown && !GrantRules.HasAll(CertificateOf(peer)?.Roles ?? []))
+        {
+            try
+            {
+                await Rules.WhenKnown.WaitAsync(s_policyTimeout, _clock).ConfigureAwait(false);
+            }
+            catch (TimeoutException)
+            {
+                throw new WetwareException(
+                    FailureReason.Unavailable,
+                    "this node has not received the cluster's policy yet; use another node, or try again"
+                );
+            }
+        }
+
+        return RightsOf(peer);
+    }
+
+    /// <summary>Returns the rights of an accepted peer by the known policy.</summary>
+    public SessionRights RightsOf(in PeerId peer)
+    {
+        var certificate = CertificateOf(peer);
+        return peer == _self ? new SessionRights(peer, SessionGrant.All, "this node", permits: _permits)
+            : IsOpen ? new SessionRights(peer, Rules.Decide(peer, certificate), Rules.Explain(peer, certificate), permits: _permits)
+            : _rights.Get(peer, certificate);
+    }
+
+    /// <summary>Returns the rights that are no longer valid, and why. The caller must end them.</summary>
+    public IReadOnlyList<(SessionRights Rights, string Reason)> RenewRights() =>
+        _rights.Renew(peer => Refuse(peer, default, asNode: false), peer => CertificateOf(peer));
+
+    /// <summary>The best known certificate of a peer, which may have expired.</summary>
+    public MembershipCertificate? CertificateOf(in PeerId peer) => _shown.GetValueOrDefault(peer);
+
+    private string? WhyNoMember(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
+    {
+        if (IsOpen || _listed.Contains(peer))
+        {
+            return null;
+        }
+
+        if (Authorities.IsNone)
+        {
+            return "it is not among the peers that this node allows";
+        }
+
+        return Find(peer, certificate) is not { } found ? WhyUnknown(certificate)
+            : found.End < _clock.GetUtcNow() ? $"its certificate ended at {found.End:u}"
+            : asNode && !found.Roles.Contains(MembershipCertificate.NodeRole) ? "its certificate is not for a node"
+            : null;
+    }
+
+    /// <summary>The namespace is a part of what is signed, so a certificate of another one looks like a forged one.</summary>
+    private string WhyUnknown(ReadOnlySpan<byte> certificate) =>
+        !certificate.IsEmpty && Authorities.IndexOf(MembershipCertificate.SignerOf(certificate)) >= 0
+            ? $"its certificate is not for this peer in namespace '{_ns}'; see 'ww auth issue --namespace'"
+            : "it shows no certificate of this cluster's authority";
+
+    /// <summary>The last valid certificate of a peer.</summary>
+    private MembershipCertificate? Find(in PeerId peer, ReadOnlySpan<byte> certificate)
+    {
+        if (_early.TryGetValue(peer, out var early) && Authorities.IndexOf(MembershipCertificate.SignerOf(early)) >= 0)
+        {
+            Show(peer, early);
+            _early.TryRemove(KeyValuePair.Create(peer, early));
+        }
+
+        if (!certificate.IsEmpty)
+        {
+            Show(peer, certificate);
+        }
+
+        return CertificateOf(peer) is { } known && Authorities.IndexOf(known.Issuer) >= 0 ? known : null;
+    }
+
+    /// <summary>Remembers a certificate if it is the best one of its peer.</summary>
+    private void Show(in PeerId peer, ReadOnlySpan<byte> certificate)
+    {
+        var known = CertificateOf(peer);
+        if (known is not null && certificate.SequenceEqual(known.Bytes.Span))
+        {
+            return;
+        }
+
+        var issuer = MembershipCertificate.SignerOf(certificate);
+        if (Authorities.IndexOf(issuer) < 0)
+        {
+            if (known is not null && !Authorities.IsRevoked(issuer) && certificate.Length <= EarlyBytesMax)
+            {
+                _early[peer] = certificate.ToArray();
+            }
+        }
+        else if (MembershipCertificate.TryOpen(certificate, _ns, issuer, out var opened) && opened.Peer == peer)
+        {
+            // Keep the better certificate: an older record may still arrive, and a peer may not know of its renewal.
+            _shown.AddOrUpdate(peer, opened, (_, best) => Outranks(best, opened) ? best : opened);
+        }
+    }
+
+    /// <summary>Certificates of the newest authority come first, then those that end last.</summary>
+    private (int Issuer, DateTimeOffset End) Rank(MembershipCertificate certificate) =>
+        (Authorities.IndexOf(certificate.Issuer), certificate.End);
+}

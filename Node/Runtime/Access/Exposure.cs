@@ -1,0 +1,48 @@
+using System.Net;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Access;
+
+/// <summary>Checks which others can reach a node without any access control.</summary>
+internal static class Exposure
+{
+    /// <summary>
+    /// The address at which others can reach an open node: the first one for other hosts. If there is none, but the operator has chosen
+    /// an open cluster, the first address. Otherwise null.
+    /// </summary>
+    public static string? Find(RuntimeOptions options) => FindPublic(options) ?? (options.Open ? options.Listen[0] : null);
+
+    /// <summary>Throws if other hosts can reach the node without any access control, unless the options allow it.</summary>
+    /// <exception cref="WetwareOptionsException">Says how to decide.</exception>
+    public static void Check(RuntimeOptions options)
+    {
+        if (!options.Open && FindPublic(options) is { } address)
+        {
+            throw new WetwareOptionsException(
+                $"every machine that can reach {address} could join this cluster. Restrict the access with --authority ('ww auth init' "
+                    + "creates one) or --allow, or use --open if the network itself is protected"
+            )
+            {
+                Options = [nameof(RuntimeOptions.Listen)],
+            };
+        }
+    }
+
+    /// <summary>The warning about an address of <see cref="FindPublic"/>.</summary>
+    public static string Describe(string address) => $"this cluster is open: every machine that can reach {address} can join it";
+
+    /// <summary>The first address at which other hosts can reach a node without access control; null if there is none.</summary>
+    public static string? FindPublic(RuntimeOptions options) =>
+        options.Authority is null && options.Allow.Count == 0 && ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll)
+            ? options.Listen.FirstOrDefault(static text =>
+                Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address)
+            ) ?? options.Advertise.FirstOrDefault(IsBehindOtherMachine)
+            : null;
+
+    /// <summary>A relay opens even a node that listens only on this host.</summary>
+    private static bool IsBehindOtherMachine(string advertised) =>
+        Endpoints.ParseAdvertised(advertised).TrySplitCircuit(out var relay)
+        && !(Endpoints.ToEndPoint(relay) is IPEndPoint { Address: var address } && IPAddress.IsLoopback(address));
+}

@@ -1,0 +1,25 @@
+namespace Wetware.Host.Access;
+
+/// <summary>Changes when the content of a file does, also behind symbolic links, as in a volume of Kubernetes.</summary>
+internal readonly record struct FileStamp(DateTime Written, long Length)
+{
+    /// <summary>The default if the file cannot be read.</summary>
+    public static FileStamp Of(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return default;
+        }
+
+        try
+        {
+            // Use a handle: by its path, the time would be that of a symbolic link, not of its target.
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+            return new(File.GetLastWriteTimeUtc(file), RandomAccess.GetLength(file));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or NotSupportedException)
+        {
+            return default;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using System.Globalization;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// The limits in a policy as nodes at cluster level 1 read them. They know fewer units, so they would ignore a policy with 10GB. And they
+/// skip commas, so a policy that is stored can contain 1,024MiB.
+/// </summary>
+internal static class FirstLevelLimits
+{
+    private static readonly string[] s_times = ["", "ms", "s", "m", "h", "d"];
+    private static readonly string[] s_sizes = ["", "KiB", "MiB", "GiB", "TiB"];
+
+    /// <summary>The grant in a spelling that every release reads as level 1 does; null if level 1 refuses it.</summary>
+    public static string? Read(string grant)
+    {
+        var isLimit =
+            grant.StartsWith(GrantText.QueueQuota, StringComparison.Ordinal)
+            || grant.StartsWith(Client.ServiceNames.Processes + ".", StringComparison.Ordinal);
+        if (!isLimit || grant.Split('=', 2) is not [var name, var value])
+        {
+            return grant;
+        }
+
+        var isTime = name.EndsWith(ProgramLimits.Time, StringComparison.Ordinal);
+        if (isTime && value.Contains(':', StringComparison.Ordinal))
+        {
+            return TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time) ? $"{name}={time:c}" : null;
+        }
+
+        var unit = string.Concat(value.Reverse().TakeWhile(char.IsAsciiLetter).Reverse());
+        var place = Array.FindIndex(isTime ? s_times : s_sizes, known => known.Equals(unit, StringComparison.OrdinalIgnoreCase));
+        return
+            place >= 0
+            && decimal.TryParse(value[..^unit.Length], CultureInfo.InvariantCulture, out var number)
+            && (isTime || decimal.IsInteger(number % 1 * (1L << (10 * place))))
+            ? string.Create(CultureInfo.InvariantCulture, $"{name}={number:0.############################}{unit}")
+            : null;
+    }
+}

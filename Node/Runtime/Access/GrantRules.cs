@@ -1,0 +1,89 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// Decides what an account can do. Nodes and operators have all services. Clients have what the policy grants to them; without a policy,
+/// everything except changes of the members. Safe for concurrent use.
+/// </summary>
+/// <param name="options">The validated options.</param>
+/// <param name="listed">The peers that need no certificate.</param>
+internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> listed)
+{
+    private readonly ISessionPolicy? _custom = ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll)
+        ? null
+        : options.SessionPolicy;
+    private readonly bool _isOpen = options.Authority is null && listed.Count == 0;
+    private readonly TaskCompletionSource _known = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ClusterPolicy? _policy;
+
+    /// <summary>The rights of a client if there is no policy.</summary>
+    public static SessionGrant WithoutPolicy { get; } =
+        SessionGrant.All.Within(ServiceNames.MemberAdmin, new NameScope([GrantText.Read], "*"));
+
+    /// <summary>The peers that need no certificate.</summary>
+    public IReadOnlySet<PeerId> Listed => listed;
+
+    /// <summary>Whether every peer belongs to the cluster.</summary>
+    public bool IsOpen => _isOpen;
+
+    /// <summary>Whether the application decides, and not a policy in text.</summary>
+    public bool IsCustom => _custom is not null;
+
+    /// <summary>The policy for clients; null if there is none.</summary>
+    public ClusterPolicy? Policy => Volatile.Read(ref _policy);
+
+    /// <summary>Whether the node knows if there is a policy. A new node learns it from the cluster.</summary>
+    public bool IsKnown => IsOpen || IsCustom || _known.Task.IsCompleted;
+
+    /// <summary>Completes when <see cref="IsKnown"/> is true.</summary>
+    public Task WhenKnown => IsKnown ? Task.CompletedTask : _known.Task;
+
+    /// <summary>Replaces the policy; null for none.</summary>
+    public void Adopt(ClusterPolicy? policy)
+    {
+        Volatile.Write(ref _policy, policy);
+        _known.TrySetResult();
+    }
+
+    /// <summary>
+    /// Marks the policy as known without setting one. Called when this replica shows that the cluster has never had a policy.
+    /// </summary>
+    public void AdoptIfUnknown() => _known.TrySetResult();
+
+    /// <summary>Returns the rights of an account. Called for each frame of gossip.</summary>
+    public SessionGrant Decide(in PeerId peer, MembershipCertificate? certificate) => Decide(peer, certificate, Policy);
+
+    /// <summary>Returns the rights that an account has with a policy.</summary>
+    public SessionGrant Decide(in PeerId peer, MembershipCertificate? certificate, ClusterPolicy? policy)
+    {
+        var roles = certificate?.Roles ?? [];
+        return _custom is not null ? _custom.Decide(peer, roles)
+            : IsTrusted(peer, roles, policy) ? SessionGrant.All
+            : policy is not null ? policy.Decide(peer, roles)
+            : WithoutPolicy;
+    }
+
+    /// <summary>Says what decided about the rights of an account, for people.</summary>
+    public string Explain(in PeerId peer, MembershipCertificate? certificate)
+    {
+        var roles = certificate?.Roles ?? [];
+        return _custom is not null ? "the session policy"
+            : _isOpen ? "the open cluster"
+            : HasAll(roles) ? "its role"
+            : IsTrusted(peer, roles, Policy) ? "the list of allowed peers"
+            : Policy is { } policy ? policy.Explain(peer, roles)
+            : "the default for clients";
+    }
+
+    /// <summary>Whether one of the roles has all rights, with every policy.</summary>
+    public static bool HasAll(IReadOnlyList<string> roles) =>
+        roles.Contains(MembershipCertificate.NodeRole) || roles.Contains(MembershipCertificate.AdminRole);
+
+    /// <summary>A listed peer is a node, unless the policy has a section for it.</summary>
+    private bool IsTrusted(in PeerId peer, IReadOnlyList<string> roles, ClusterPolicy? policy) =>
+        _isOpen || HasAll(roles) || (listed.Contains(peer) && policy?.Names(peer) != true);
+}

@@ -1,0 +1,71 @@
+using Wetware.Core;
+using Wetware.Protocol.Changes;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Host.Access;
+
+/// <summary>Shows, compares and replaces the policy of the cluster, for operators.</summary>
+/// <param name="rules">The rules of this node.</param>
+/// <param name="watch">Reads policies.</param>
+/// <param name="book">The policy of the cluster.</param>
+/// <param name="level">Returns the level of the cluster.</param>
+internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyBook book, Func<int> level)
+{
+    /// <summary>The policy that applies on this node.</summary>
+    public ClusterPolicy? Current => rules.Policy;
+
+    /// <summary>Compares a policy with the cluster's. It asks the leader, because that of this node can be a second behind.</summary>
+    /// <param name="text">The new policy; empty for none.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="WetwareException">It is invalid, or has no effect in this cluster.</exception>
+    public async Task<PolicyChange> CompareAsync(string text, CancellationToken cancellationToken)
+    {
+        var after = Check(text);
+        var before = await ReadStoredAsync(cancellationToken).ConfigureAwait(false);
+        List<Effect> effects = [];
+        if (watch.OwnFile is { } file)
+        {
+            var message = $"this node keeps using {file}, like every node with --policy";
+            effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Info, "policy", message));
+        }
+
+        try
+        {
+            var current = watch.Read(before);
+            return new(current, after, [.. effects, .. PolicyEffects.Find(current, after, rules.Listed, watch.Services)]);
+        }
+        catch (WetwareOptionsException failure)
+        {
+            var message = $"this node cannot tell whether the change would open the cluster, because it cannot read {failure.Message}";
+            effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Critical, "policy", message) { Remedy = "ask another node" });
+            return new(null, after, effects);
+        }
+    }
+
+    /// <summary>Replaces the policy of the cluster, whatever the effect.</summary>
+    /// <inheritdoc cref="CompareAsync" path="/param|/exception"/>
+    public Task SetAsync(string text, CancellationToken cancellationToken)
+    {
+        Check(text);
+        return book.SetAsync(text, cancellationToken);
+    }
+
+    private async Task<string> ReadStoredAsync(CancellationToken cancellationToken) =>
+        (await book.ReadAsync(0, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false)).Text ?? "";
+
+    /// <summary>Checked here, so that the operator learns of an error, and not only the logs of the nodes.</summary>
+    private ClusterPolicy? Check(string text)
+    {
+        if (rules.IsOpen || rules.IsCustom)
+        {
+            throw new WetwareException(
+                FailureReason.Conflict,
+                rules.IsOpen
+                    ? "an open cluster has no policy, because every peer can be a node; start the nodes with --authority or --allow"
+                    : "the application that embeds this node decides about the rights of clients"
+            );
+        }
+
+        return watch.Check(text, level());
+    }
+}

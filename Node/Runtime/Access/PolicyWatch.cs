@@ -1,0 +1,262 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Host.Platform.Storage;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// Keeps the policy of a node up to date: that of its file, if it has one, otherwise that of the cluster. The node remembers the cluster's
+/// policy in its data folder, so that it also applies directly after a restart.
+/// </summary>
+internal sealed class PolicyWatch
+{
+    private const string Source = "the cluster's policy";
+
+    private readonly GrantRules _rules;
+    private readonly DataFolder _folder;
+    private readonly string? _file;
+    private readonly string[] _services;
+    private readonly ILogger _logger;
+    private readonly string[] _ownServices;
+    private readonly RestrictedPeers _restricted;
+    private readonly bool _guardsSections;
+    private readonly Lock _gate = new();
+    private FileStamp _stamp;
+    private bool _isReloadDue;
+    private volatile StoredPolicy _stored = new("", 0);
+    private StoredPolicy? _offered;
+    private StoredPolicy? _tried;
+    private string? _saved;
+
+    /// <summary>Loads the policy.</summary>
+    /// <param name="options">The validated options.</param>
+    /// <param name="folder">The data folder.</param>
+    /// <param name="rules">Receive the policy.</param>
+    /// <param name="logger">Logs each change.</param>
+    /// <exception cref="WetwareOptionsException">The policy file is invalid.</exception>
+    public PolicyWatch(RuntimeOptions options, DataFolder folder, GrantRules rules, ILogger logger)
+    {
+        (_rules, _folder, _file, _logger) = (rules, folder, options.PolicyFile, logger);
+        _services = [.. ServiceNames.All.Union(options.Services.Select(static service => service.Name), StringComparer.Ordinal)];
+        _ownServices = [.. options.Services.Select(static service => service.Name)];
+        _restricted = new(folder, rules.Listed);
+        if (_file is not null)
+        {
+            _stamp = FileStamp.Of(_file);
+            // An empty file grants nothing to clients with certificates, but would leave all rights to each listed peer.
+            var policy = PolicyReader.ReadFile(_file, _services);
+            rules.Adopt(rules.Listed.Count > 0 ? PolicyReader.RequireContent(policy) : policy);
+            _guardsSections = rules.Listed.Count > 0 && !options.DropSecurity.Contains(SecurityGuard.Policy);
+            if (_guardsSections)
+            {
+                _restricted.Require(policy, hasAuthority: options.Authority is not null);
+            }
+
+            var trusted = rules.Listed.Where(peer => !policy.Names(peer)).Select(static peer => $"{peer}").Order(StringComparer.Ordinal);
+            if (!folder.WasUsed && string.Join(", ", trusted) is [_, ..] peers)
+            {
+                Log.PeersUnrestricted(logger, _file, peers);
+            }
+        }
+        else if ((_saved = folder.LoadPolicy()) is { } saved)
+        {
+            // If it is damaged, clients wait for that of the cluster.
+            Adopt(() => Read(saved));
+        }
+        else if (folder.HasPolicy)
+        {
+            Log.PolicyInvalid(logger, "its copy in the data folder is damaged, so clients wait for that of the cluster");
+        }
+        else if (folder.WasUsed && options.Authority is null)
+        {
+            // Without certificates, nodes cannot be told from clients, and must not wait for each other.
+            rules.Adopt(null);
+        }
+    }
+
+    /// <summary>The file that applies instead of the cluster's policy; null if there is none.</summary>
+    public string? OwnFile => _file;
+
+    /// <summary>The names of the node's services.</summary>
+    public IReadOnlyCollection<string> Services => _services;
+
+    /// <summary>Adopts a changed policy. An invalid one is logged, and the last one stays.</summary>
+    public async Task CheckAsync(PolicyBook book)
+    {
+        if (_file is not null)
+        {
+            CheckFile(_file);
+            return;
+        }
+
+        try
+        {
+            // The first time, the state of this replica may not contain the policy yet.
+            var (text, next) = await book.ReadAsync(_stored.Version, isLinear: !_rules.IsKnown).ConfigureAwait(false);
+            Invariant.Check(next >= _stored.Version);
+            _stored = text is null ? _stored : new(text, next);
+        }
+        catch (WetwareException) when (!_rules.IsKnown)
+        {
+            // No leader has answered yet.
+            return;
+        }
+
+        lock (_gate)
+        {
+            AdoptLatest();
+        }
+    }
+
+    /// <summary>Saves what the next start must know of the policy. It applies even if the disk fails, and the next call tries again.</summary>
+    public void Save()
+    {
+        if (_file is not null)
+        {
+            _restricted.Save(_rules.Policy!);
+        }
+        else if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
+        {
+            _folder.SavePolicy(current);
+            _saved = current;
+        }
+    }
+
+    /// <summary>Adopts the policy that another node knows, if it is newer than that of the replica. Safe for concurrent use.</summary>
+    /// <param name="policy">The policy; null to forget all offers.</param>
+    public void Offer(StoredPolicy? policy)
+    {
+        lock (_gate)
+        {
+            _offered = policy?.Version < _offered?.Version ? _offered : policy;
+            if (policy is not null && _file is null)
+            {
+                AdoptLatest();
+            }
+        }
+    }
+
+    /// <summary>Compares the file of a new node with the policy of a member. Returns why the node must not join; otherwise null.</summary>
+    public async Task<WetwareOptionsException?> CompareAsync(RemoteNode member, CancellationToken limit)
+    {
+        if (!_guardsSections)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var answer = member.Session.Wire.Members.Policy(limit);
+            var text = (await answer.ConfigureAwait(false)).Text.ToString();
+            var theirs = PolicyReader.Read(text, $"the policy of member {NodeName.Of(member.Peer)}", _services, isStored: true);
+            return _restricted.Compare(_rules.Policy!, theirs);
+        }
+        catch (WetwareException failure) when (failure is WetwareOptionsException or { Reason: FailureReason.Denied })
+        {
+            // The member has other services than this node, or does not tell it.
+            Log.PolicyNotCompared(_logger, _file!, failure.Message);
+            return null;
+        }
+    }
+
+    /// <summary>Makes the next check read the file, even if it seems unchanged. Safe for concurrent use.</summary>
+    public void Reload() => Volatile.Write(ref _isReloadDue, true);
+
+    /// <summary>Checks a policy before it is stored.</summary>
+    /// <param name="text">The policy.</param>
+    /// <param name="level">The level of the cluster.</param>
+    /// <returns>Null if the text is empty: there is no policy.</returns>
+    /// <exception cref="WetwareException">It is invalid, or nodes at that level may not be able to read it.</exception>
+    public ClusterPolicy? Check(string text, int level)
+    {
+        var grants = PolicyReader
+            .ReadGrants(text, "the new policy", _services, isStored: false)
+            .Values.SelectMany(static section => section)
+            .ToList();
+        var policy = text.Length == 0 ? null : PolicyReader.Read(text, "the new policy", _services);
+        foreach (var (service, since) in new[] { (ServiceNames.Http, ClusterLevel.Third), (ServiceNames.Detach, ClusterLevel.Fifth) })
+        {
+            if (level < since && grants.Exists(grant => grant.Split('.', '=')[0] == service && !_ownServices.Contains(grant)))
+            {
+                throw new WetwareException(
+                    FailureReason.Unsupported,
+                    $"a policy with '{service}' needs cluster level {since}; run 'ww upgrade finalize'"
+                );
+            }
+        }
+
+        if (grants.Find(grant => LevelOf(grant) > level) is { } newer)
+        {
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"the spelling '{newer}' needs cluster level {LevelOf(newer)}; write a value such as 64MiB or 90s, or run 'ww upgrade finalize'"
+            );
+        }
+
+        return policy is null ? null : PolicyReader.RequireContent(policy);
+    }
+
+    /// <summary>The lowest level at which all nodes can read the spelling of a grant.</summary>
+    private static int LevelOf(string grant) =>
+        FirstLevelLimits.Read(grant) is not null ? ClusterLevel.First
+        : SecondLevelLimits.CanRead(grant) ? ClusterLevel.Second
+        : ClusterLevel.Third;
+
+    /// <summary>Reads a policy of the cluster.</summary>
+    /// <returns>Null if it is empty: there is no policy.</returns>
+    /// <exception cref="WetwareOptionsException">It is invalid.</exception>
+    public ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, Source, _services, isStored: true);
+
+    private void AdoptLatest()
+    {
+        var latest = _offered?.Version > _stored.Version ? _offered : _stored;
+        if (latest.Version == 0)
+        {
+            _rules.AdoptIfUnknown();
+        }
+        else if (latest != _tried && (latest.Text != (_rules.Policy?.Text ?? "") || !_rules.IsKnown))
+        {
+            Adopt(() => Read(latest.Text));
+        }
+
+        _tried = latest;
+    }
+
+    private void CheckFile(string file)
+    {
+        var stamp = FileStamp.Of(file);
+        if (Interlocked.Exchange(ref _isReloadDue, false) || stamp != _stamp)
+        {
+            _stamp = stamp;
+            Adopt(() => ReadAgain(file));
+        }
+    }
+
+    /// <summary>Reads a file that has changed. While it is written, it is empty or cut off for a moment.</summary>
+    private ClusterPolicy ReadAgain(string file)
+    {
+        var policy = PolicyReader.RequireContent(PolicyReader.ReadFile(file, _services));
+        return PolicyOpening.FindLostSection(_rules.Policy, policy, _rules.Listed) is { } opening
+            ? throw new WetwareOptionsException(
+                $"{file} would open the cluster: {opening}. If you intend that, keep the section with 'all = true'"
+            )
+            : policy;
+    }
+
+    private void Adopt(Func<ClusterPolicy?> read)
+    {
+        try
+        {
+            var policy = read();
+            _rules.Adopt(policy);
+            Log.PolicyChanged(_logger, policy?.Source ?? "none", policy?.Count ?? 0);
+        }
+        catch (WetwareOptionsException failure)
+        {
+            Log.PolicyInvalid(_logger, failure.Message);
+        }
+    }
+}

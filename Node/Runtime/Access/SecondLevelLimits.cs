@@ -1,0 +1,19 @@
+using System.Text.RegularExpressions;
+
+namespace Wetware.Host.Access;
+
+/// <summary>The limits in a policy as nodes at cluster level 2 read them. They would ignore a policy with another spelling.</summary>
+internal static partial class SecondLevelLimits
+{
+    /// <summary>Whether they can read a valid grant.</summary>
+    public static bool CanRead(string grant) =>
+        FirstLevelLimits.Read(grant) is not null || !LaterSpelling().IsMatch(grant.Split('=', 2)[1]);
+
+    /// <summary>In order: <c>1 000</c>, <c>10,00,000</c>, <c>1,024Mi</c>, <c>2 megabytes</c>, <c>1h, 2m</c> and <c>1h and 2m</c>.</summary>
+    [GeneratedRegex(
+        @"\d[\s'\u2019]\d|,\d\d,|^\D*\d+,\d{3}\s*[a-z]i|[aio]byte|,\s|and\s",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
+        10_000
+    )]
+    private static partial Regex LaterSpelling();
+}

@@ -1,0 +1,114 @@
+using System.Buffers;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// Carries the security options into backups. A node stores its <see cref="SecurityRecord"/> in a reserved key before it provides a backup.
+/// That is an ordinary command, so it works at every cluster level. Safe for concurrent use.
+/// </summary>
+/// <param name="own">The options of this node.</param>
+/// <param name="commands">Carries out commands, exactly once each.</param>
+/// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
+/// <param name="logger">Logs a record that was not stored.</param>
+/// <param name="time">The clock of the node.</param>
+internal sealed class SecurityBook(
+    SecurityRecord own,
+    IQueueCommands commands,
+    Func<ReadOnlyMemory<byte>, bool, Task<byte[]>> read,
+    ILogger logger,
+    TimeProvider time
+)
+{
+    private static readonly byte[] s_key = "ww/security"u8.ToArray();
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Like <see cref="ReadAsync"/>, for a state that does not run.</summary>
+    /// <param name="ask">Answers a query.</param>
+    public static SecurityRecord Read(Func<QueueQuery, QueueAnswer> ask) =>
+        ask(QueueQuery.Get(s_key)).Keys is [var stored]
+            ? SecurityRecord.Parse(Encoding.UTF8.GetString(stored.Value.Span))
+            : new()
+            {
+                IsClosed =
+                    ask(QueueQuery.Find(PolicyBook.Queue)).Queue is not null
+                    || ask(QueueQuery.Find(RevocationBook.Queue)).Queue is not null,
+            };
+
+    /// <summary>The keys of the authority in a state that does not run, from the recorded one on.</summary>
+    public static Authorities ReadAuthorities(Func<QueueQuery, QueueAnswer> ask, string ns, PeerId recorded)
+    {
+        var authorities = new Authorities(ns, recorded);
+        var queue = recorded.IsNone ? null : ask(QueueQuery.Find(RevocationBook.Queue)).Queue;
+        var next = 0UL;
+        while (queue is { } found && ask(QueueQuery.Scan(found.Id, next, QueueLimits.ScanCountMax)).Entries is [_, ..] page)
+        {
+            foreach (var entry in page)
+            {
+                authorities.Accept(entry.Payload.Span);
+            }
+
+            next = page[^1].Offset + 1;
+        }
+
+        return authorities;
+    }
+
+    /// <summary>Passes on the revocations and successions in the state of this replica.</summary>
+    public Task ReadStatementsAsync(Authorities authorities) =>
+        new RevocationBook(commands, read, authorities, PeerId.None, NullLogger.Instance).ReadAsync(isLinear: false);
+
+    /// <summary>
+    /// What the state says about the cluster. Without a record, it has evidence: only a closed one has a policy or revocations.
+    /// </summary>
+    /// <param name="isLinear">Whether to ask the leader for the latest state first.</param>
+    public async Task<SecurityRecord> ReadAsync(bool isLinear) =>
+        (await AskAsync(QueueQuery.Get(s_key), isLinear).ConfigureAwait(false)).Keys is [var stored]
+            ? SecurityRecord.Parse(Encoding.UTF8.GetString(stored.Value.Span))
+            : new()
+            {
+                IsClosed =
+                    await ExistsAsync(PolicyBook.Queue).ConfigureAwait(false)
+                    || await ExistsAsync(RevocationBook.Queue).ConfigureAwait(false),
+            };
+
+    /// <summary>
+    /// Stores the record of this node, if the state says something else. A cluster that refuses writes still gets its backup.
+    /// </summary>
+    /// <exception cref="WetwareException">There is no leader.</exception>
+    public async Task SaveAsync(CancellationToken cancellationToken)
+    {
+        if (await ReadAsync(isLinear: true).ConfigureAwait(false) == own)
+        {
+            return;
+        }
+
+        using var limit = cancellationToken.WithTimeout(s_timeout, time);
+        try
+        {
+            var put = QueueCommand.Transact(QueueOperation.Put(s_key, Encoding.UTF8.GetBytes(own.ToText())));
+            QueueFailures.ThrowUnlessOk((await commands.ExecuteAsync(put, limit.Token).ConfigureAwait(false)).Status, "security");
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Log.SecurityNotSaved(logger, "the backup", failure.Message);
+        }
+    }
+
+    private async Task<bool> ExistsAsync(string queue) =>
+        (await AskAsync(QueueQuery.Find(queue), isLinear: false).ConfigureAwait(false)).Queue is not null;
+
+    private async Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        QueueCodec.Encode(query, bytes);
+        return QueueCodec.DecodeAnswer(await read(bytes.WrittenMemory, isLinear).ConfigureAwait(false));
+    }
+}

@@ -1,0 +1,241 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client.Identity;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Platform.Storage;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// Refuses to start a node without a security option that it had before, unless the options say that this is intended. One such node would
+/// give every peer the data of the whole cluster. The file <c>security</c> in the data folder has the <see cref="SecurityFile"/>.
+/// </summary>
+internal sealed class SecurityGuard
+{
+    public const string FileName = "security";
+    public const string Authority = "authority";
+    public const string Policy = "policy";
+
+    private const string HttpLogin = "http-login";
+
+    private readonly RuntimeOptions _options;
+    private readonly DataFolder _folder;
+    private readonly PeerKey _key;
+    private readonly ILogger _logger;
+    private readonly SecurityRecord _now;
+    private readonly SecurityRecord? _stored;
+    private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Compares the options with what the files of the folder remember.</summary>
+    /// <exception cref="WetwareOptionsException">One is missing.</exception>
+    /// <exception cref="StorageException">The record cannot be read, or is damaged.</exception>
+    public SecurityGuard(RuntimeOptions options, DataFolder folder, FolderHistory history, PeerKey key, ILogger logger)
+    {
+        _options = options;
+        _folder = folder;
+        _key = key;
+        _logger = logger;
+        (_now, _stored) = (SecurityRecord.Of(options), Load(folder));
+
+        // Only the nodes of a closed cluster save these files. Release 0.1.0 may have done so after the record was written.
+        var known = _stored ?? (history.HasHeldLog ? Infer() : new());
+        Require(known with { IsClosed = known.IsClosed || (!known.IsOpened && (folder.HasPolicy || folder.HasRevocations)) }, []);
+    }
+
+    /// <summary>The values of <see cref="RuntimeOptions.DropSecurity"/>.</summary>
+    public static IReadOnlyList<string> Droppable => [Authority, Policy, HttpLogin];
+
+    /// <summary>Fails if the node has tried to join a cluster that it would open.</summary>
+    public Task Refused => _refused.Task;
+
+    private bool IsOpened => !_now.IsClosed && (_options.Open || _stored?.IsOpened == true);
+
+    /// <summary>Whether the node of a folder has run in a closed cluster. A damaged record counts as that.</summary>
+    public static bool WasClosed(DataFolder folder)
+    {
+        try
+        {
+            return Load(folder)?.IsClosed ?? (folder.HasPolicy || folder.HasRevocations);
+        }
+        catch (StorageException)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Records the options of a restore, and makes the first start read the record in the backup.</summary>
+    /// <param name="folder">The restored folder.</param>
+    /// <param name="options">The options of the restore.</param>
+    /// <param name="recorded">The record in the backup. Its authority counts instead of that of the options.</param>
+    public static void MarkRestored(DataFolder folder, RuntimeOptions options, SecurityRecord recorded)
+    {
+        var record = SecurityRecord.Of(options);
+        var restored = record with
+        {
+            IsClosed = record.IsClosed || Load(folder)?.IsClosed == true,
+            Authority = recorded.Authority.IsNone ? record.Authority : PeerId.None,
+            IsRestored = true,
+        };
+        Write(folder, new(restored, options.Namespace));
+    }
+
+    /// <summary>
+    /// Compares the options with the record of a restored backup, and saves them. Must be called before clients are served.
+    /// </summary>
+    /// <param name="state">The replicated state; null if the log is empty.</param>
+    /// <exception cref="WetwareOptionsException">An option is missing.</exception>
+    public async Task CompleteAsync(SecurityBook? state)
+    {
+        if (state is not null && _stored is null or { IsRestored: true })
+        {
+            var known = await state.ReadAsync(isLinear: false).ConfigureAwait(false);
+            // A restored folder has its successions only in the state.
+            var chain = new Authorities(_options.Namespace, known.Authority);
+            if (!chain.IsNone && !_now.Authority.IsNone && known.Authority != _now.Authority)
+            {
+                await state.ReadStatementsAsync(chain).ConfigureAwait(false);
+            }
+
+            Require(known, chain.Successions);
+        }
+
+        var hasHttpLogin = _options.HasHttpLogin ?? (_stored is { HasHttpLogin: true } && !Drops(HttpLogin, _stored));
+        var next = _now with { IsOpened = IsOpened, HasHttpLogin = hasHttpLogin };
+        try
+        {
+            if (next != _stored)
+            {
+                Write(_folder, new(next, _options.Namespace));
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // A node must start on a full disk, so that clients can delete data.
+            Log.SecurityNotSaved(_logger, PathIn(_folder), StorageFault.Explain(failure));
+        }
+    }
+
+    /// <summary>
+    /// Asks a member before this node joins with an empty log. The member would admit it, although it is open or its policy file is cut off.
+    /// </summary>
+    /// <exception cref="WetwareException">The node would open the cluster. <see cref="Refused"/> has failed.</exception>
+    public async Task RequireJoinAsync(RemoteNode member, PolicyWatch policy, CancellationToken limit)
+    {
+        var refusal =
+            !_now.IsClosed && !IsOpened && await IsClosedAsync(member, limit).ConfigureAwait(false)
+                ? StillClosed($"the cluster of member {member.Peer} is closed")
+                : await policy.CompareAsync(member, limit).ConfigureAwait(false);
+        if (refusal is not null)
+        {
+            _refused.TrySetException(refusal);
+            throw new WetwareException(FailureReason.Denied, refusal.Message);
+        }
+    }
+
+    private static async Task<bool> IsClosedAsync(RemoteNode member, CancellationToken limit)
+    {
+        try
+        {
+            using var answer = member.Consensus.Admission(0, limit);
+            var results = await answer.ConfigureAwait(false);
+
+            // A member of release 0.1.0 only shows evidence.
+            return results.KnowsAccess ? results.IsClosed : results.Statements.Count > 0 || results.PolicyVersion > 0;
+        }
+        catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
+        {
+            return false;
+        }
+    }
+
+    private static string PathIn(DataFolder folder) => Path.Combine(folder.FullPath, FileName);
+
+    private static void Write(DataFolder folder, SecurityFile file) => new SmallFile(folder, FileName).Write(file.ToText());
+
+    private static SecurityRecord? Load(DataFolder folder)
+    {
+        byte[]? bytes;
+        try
+        {
+            bytes = new SmallFile(folder, FileName).Read();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new StorageException($"{PathIn(folder)}: {StorageFault.Explain(failure)}", failure);
+        }
+
+        return bytes is null
+            ? null
+            : SecurityFile.Parse(bytes)?.Record ?? throw new StorageException($"{PathIn(folder)} is damaged; {SecurityFile.Advice}");
+    }
+
+    private static WetwareOptionsException StillClosed(string what) =>
+        new($"{what}, and this node would let every peer in. Start it with the cluster's --authority or --allow, or reopen it with --open");
+
+    /// <summary>The record of a folder from release 0.1.0, which keeps none, as far as its files tell.</summary>
+    private SecurityRecord Infer() =>
+        new()
+        {
+            IsClosed = !_key.Certificate.IsEmpty,
+            Authority = MembershipCertificate.TryRead(_key.Certificate.Span, _options.Namespace, out var own) ? own.Issuer : PeerId.None,
+            // A node saves the cluster's policy before any revocation, unless it has a policy file.
+            HasPolicy = _folder.HasRevocations && !_folder.HasPolicy,
+        };
+
+    private void Require(SecurityRecord known, IEnumerable<ReadOnlyMemory<byte>> successions)
+    {
+        var folder = $"data folder {_folder.FullPath}";
+        if (known.IsClosed && !_now.IsClosed)
+        {
+            var what = $"{folder} belongs to a closed cluster" + (known.Authority.IsNone ? "" : $" (authority {known.Authority})");
+            Log.SecurityDropped(_logger, _options.Open ? "its authority or allow list" : throw StillClosed(what));
+        }
+        else if (!known.Authority.IsNone && !Continues(known.Authority, successions))
+        {
+            Drop(Authority, $"--authority {known.Authority}");
+        }
+
+        if (known.HasPolicy && !_now.HasPolicy)
+        {
+            Drop(Policy, "--policy or a session policy");
+        }
+
+        if (known.HasHttpLogin && _options.HasHttpLogin == false)
+        {
+            Drop(HttpLogin, "--http-login");
+        }
+
+        void Drop(string name, string option) =>
+            Log.SecurityDropped(
+                _logger,
+                Drops(name, known)
+                    ? option
+                    : throw new WetwareOptionsException(
+                        $"{folder} was protected with {option}. Start the node with that again, or confirm with --drop-security {name}"
+                    )
+            );
+    }
+
+    /// <summary>An option that the node had before confirms nothing.</summary>
+    private bool Drops(string name, SecurityRecord known) => _options.DropSecurity.Contains(name) || (_options.Open && !known.IsOpened);
+
+    /// <summary>
+    /// Whether the authority of the options is the former one, or is linked to it by successions. The node's certificate proves nothing,
+    /// because any key can sign one.
+    /// </summary>
+    /// <param name="former">The remembered authority.</param>
+    /// <param name="successions">Accepted successions beside those of the folder.</param>
+    private bool Continues(PeerId former, IEnumerable<ReadOnlyMemory<byte>> successions) =>
+        !_now.Authority.IsNone
+        && (
+            _now.Authority == former
+            || successions
+                .Concat(_folder.LoadRevocations().Select(static bytes => (ReadOnlyMemory<byte>)bytes))
+                .Select(bytes => Statement.Open(bytes.Span, _options.Namespace))
+                .Any(statement =>
+                    statement is { IsRevocation: false } && (statement.Peer == _now.Authority || statement.Signer == _now.Authority)
+                )
+        );
+}

@@ -1,0 +1,77 @@
+using Wetware.Core;
+using Wetware.Host.Sessions;
+
+namespace Wetware.Host.Access;
+
+/// <summary>
+/// The security options that a node has run with, as far as leaving one out would let more peers in. The data folder and backups store it
+/// as lines of text. <see cref="RuntimeOptions.Insecure"/> is not among them, because leaving it out turns TLS on.
+/// </summary>
+internal sealed record SecurityRecord
+{
+    private const string AuthorityPrefix = "authority ";
+    private const string Closed = "access closed";
+    private const string Open = "access open";
+    private const string Opened = "access open by option";
+    private const string Policy = "policy";
+    private const string HttpLogin = "http-login";
+    private const string Restored = "restored";
+
+    /// <summary>Whether an authority or an allow list decides who belongs to the cluster.</summary>
+    public bool IsClosed { get; init; }
+
+    /// <summary>Whether the operator has chosen an open cluster. Then the traces of a closed one do not count.</summary>
+    public bool IsOpened { get; init; }
+
+    /// <summary>None if there is none, or if it is not known.</summary>
+    public PeerId Authority { get; init; }
+
+    /// <summary>Whether a policy file or a session policy applies instead of the cluster's policy.</summary>
+    public bool HasPolicy { get; init; }
+
+    public bool HasHttpLogin { get; init; }
+
+    /// <summary>Whether the log comes from a backup, whose record has not been read yet.</summary>
+    public bool IsRestored { get; init; }
+
+    public static SecurityRecord Of(RuntimeOptions options) =>
+        new()
+        {
+            IsClosed = options.Authority is not null || options.Allow.Count > 0,
+            Authority = options.Authority is { } authority ? PeerId.Parse(authority) : PeerId.None,
+            HasPolicy = options.PolicyFile is not null || !ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll),
+        };
+
+    /// <summary>Reads a record. A damaged one counts as that of a closed cluster.</summary>
+    public static SecurityRecord Parse(string text)
+    {
+        var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var named = Array.Find(lines, static line => line.StartsWith(AuthorityPrefix, StringComparison.Ordinal));
+        var isOpen = lines is [Open or Opened, .. var rest] && rest.All(static line => line is Policy or HttpLogin or Restored);
+        return new()
+        {
+            IsClosed = !isOpen,
+            IsOpened = isOpen && lines[0] == Opened,
+            Authority =
+                named is not null && PeerId.TryParse(named.AsSpan(AuthorityPrefix.Length), out var authority) ? authority : PeerId.None,
+            HasPolicy = lines.Contains(Policy),
+            HasHttpLogin = lines.Contains(HttpLogin),
+            IsRestored = lines.Contains(Restored),
+        };
+    }
+
+    public string ToText()
+    {
+        string?[] lines =
+        [
+            IsClosed ? Closed
+            : IsOpened ? Opened
+            : Open,
+            Authority.IsNone ? null : AuthorityPrefix + Authority.ToString(),
+            HasPolicy ? Policy : null,
+            HasHttpLogin ? HttpLogin : null,
+            IsRestored ? Restored : null,
+        ];
+        return string.Join('\n', lines.OfType<string>()) + '\n';
+    }
+}

@@ -1,0 +1,27 @@
+using Wetware.Core;
+using Wetware.Core.Identity;
+
+namespace Wetware.Host.Access;
+
+/// <summary>What a key has signed for all nodes. The signature is verified, but the key may not be the cluster's authority.</summary>
+/// <param name="Signer">The key.</param>
+/// <param name="Peer">The peer that is excluded, or the key that can sign certificates too.</param>
+/// <param name="IsRevocation">Whether the peer is excluded. Otherwise it succeeds the signer.</param>
+/// <param name="IsMutual">Whether the successor has signed too.</param>
+/// <param name="Bytes">The signed statement.</param>
+internal sealed record Statement(PeerId Signer, PeerId Peer, bool IsRevocation, bool IsMutual, ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>Equal for statements that mean the same, whose signatures can differ.</summary>
+    public string Key => $"{Signer} {(IsRevocation ? "revokes" : "names")} {Peer}";
+
+    /// <summary>Parses a statement for a cluster; null if it is malformed or forged.</summary>
+    public static Statement? Open(ReadOnlySpan<byte> bytes, string ns)
+    {
+        var signer = bytes.Length > MembershipCertificate.BytesMax ? PeerId.None : MembershipCertificate.SignerOf(bytes);
+        return signer.IsNone ? null
+            : MembershipCertificate.TryOpenRevocation(bytes, ns, signer, out var peer) ? new(signer, peer, true, false, bytes.ToArray())
+            : MembershipCertificate.TryOpenSuccession(bytes, ns, signer, out peer, out var isMutual)
+                ? new(signer, peer, false, isMutual, bytes.ToArray())
+            : null;
+    }
+}

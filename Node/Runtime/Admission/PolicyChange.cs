@@ -1,9 +1,0 @@
-using Wetware.Protocol.Changes;
-
-namespace Wetware.Host.Admission;
-
-/// <summary>A new policy beside the cluster's current one.</summary>
-/// <param name="Before">The current policy; null if there is none, or this node cannot read it.</param>
-/// <param name="After">The new policy; null for none.</param>
-/// <param name="Effects">Who gains or loses which right.</param>
-internal sealed record PolicyChange(ClusterPolicy? Before, ClusterPolicy? After, IReadOnlyList<Effect> Effects);

@@ -1,0 +1,25 @@
+using Wetware.Core;
+
+namespace Wetware.Host.Control.Changes;
+
+/// <summary>How a node goes away.</summary>
+internal enum LossKind
+{
+    /// <summary>It stops, and may return with its data folder.</summary>
+    Stop,
+
+    /// <summary>It keeps running, and hands over what it can.</summary>
+    Drain,
+
+    /// <summary>It leaves for good, with its data folder.</summary>
+    Removal,
+}
+
+/// <summary>A node that is to go away.</summary>
+/// <param name="Peer">The node.</param>
+/// <param name="Kind">How it goes.</param>
+/// <param name="IsLinear">Whether reads ask the leader. Without one, an operator still needs an answer.</param>
+internal sealed record NodeLoss(PeerId Peer, LossKind Kind, bool IsLinear)
+{
+    public string Name => NodeName.Of(Peer);
+}

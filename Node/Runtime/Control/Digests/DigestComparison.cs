@@ -1,0 +1,18 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Control.Digests;
+
+/// <summary>What another member had at an index of the log, beside what this replica had there.</summary>
+/// <param name="Member">The other member.</param>
+/// <param name="Release">The build that it runs.</param>
+/// <param name="Theirs">Its digest.</param>
+/// <param name="Ours">The digest of this replica after the same entry.</param>
+internal sealed record DigestComparison(NodeId Member, Release Release, ReplicaDigest Theirs, ulong Ours)
+{
+    /// <summary>The lowest index at which the member is known to differ, if it does.</summary>
+    public LogIndex Since { get; init; } = Theirs.Index;
+
+    public bool Differs => Theirs.Digest != Ours;
+}

@@ -1,0 +1,43 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Platform.Storage;
+
+namespace Wetware.Host.Control.Digests;
+
+/// <summary>
+/// The file <c>log/diverged</c>, which names a group whose replica differs from the majority and may be replaced. It goes aside together
+/// with the log.
+/// </summary>
+/// <param name="folder">The data folder.</param>
+/// <param name="logger">Learns if the file cannot be changed.</param>
+internal sealed class DivergenceMarker(DataFolder folder, ILogger logger)
+{
+    private readonly SmallFile _file = new(folder, Path.Combine("log", "diverged"));
+
+    /// <summary>The marked group; null if there is none.</summary>
+    public GroupId? Read() => ulong.TryParse(_file.ReadText(), out var group) ? new GroupId(group) : null;
+
+    /// <summary>Marks a group, or none.</summary>
+    /// <returns>Whether that has worked.</returns>
+    public bool Write(GroupId? group)
+    {
+        try
+        {
+            if (group is { } marked)
+            {
+                _file.Write($"{marked.Value}");
+            }
+            else
+            {
+                _file.Delete();
+            }
+
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or StorageException)
+        {
+            Log.MarkerFailed(logger, _file.FullPath, failure.Message);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Membership.Routing;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+
+namespace Wetware.Host.Control.Founding;
+
+/// <summary>
+/// What the announcements of other nodes prove about the cluster of this one. Each node judges only for itself: what others say about its
+/// data decides nothing.
+/// </summary>
+/// <param name="Kinship">The relation to the most important other cluster.</param>
+/// <param name="Condition">What an operator should know and do; null if there is nothing.</param>
+internal readonly record struct ClusterEvidence(Kinship Kinship, HealthCondition? Condition)
+{
+    /// <summary>Nodes that are named in an advice. Others are counted.</summary>
+    private const int NamedMax = 3;
+
+    /// <summary>Compares this node with the others.</summary>
+    /// <param name="own">From where the data of this node comes.</param>
+    /// <param name="status">The status of its group.</param>
+    /// <param name="members">The members of its group.</param>
+    /// <param name="others">The records of all other nodes.</param>
+    /// <param name="folder">The data folder of this node.</param>
+    public static ClusterEvidence Judge(
+        Lineage own,
+        GroupStatus status,
+        MemberDirectory members,
+        IReadOnlyCollection<PeerRecord> others,
+        string folder
+    )
+    {
+        var foreign = others
+            .Where(other => other.Profile.Lineage is { } lineage && own.To(lineage) > Kinship.Prevails)
+            .ToLookup(other => (Kinship: own.To(other.Profile.Lineage!), other.Profile.Lineage!.Id));
+        if (foreign.Count > 0)
+        {
+            var (kinship, id) = foreign.Max(static cluster => cluster.Key);
+            var nodes = Name([.. foreign[(kinship, id)].Select(static node => node.Peer.ToString())]);
+            return new(
+                kinship,
+                new(ConditionKind.OtherCluster, default, ClusterAdvice.OtherCluster(kinship, own.ToString(), Lineage.Text(id), nodes))
+            );
+        }
+
+        var isUnled = status.Leader == NodeId.None && status.Voters.Contains(status.Node);
+        return new(Kinship.Same, isUnled ? JudgeVoters(status, members, others, folder) : null);
+    }
+
+    /// <summary>Finds the voters whose hosts came back without their data.</summary>
+    private static HealthCondition? JudgeVoters(
+        GroupStatus status,
+        MemberDirectory members,
+        IReadOnlyCollection<PeerRecord> others,
+        string folder
+    )
+    {
+        var empty = others.Where(static other => other.Profile.Lineage is { Id: 0 }).ToArray();
+        var lost = status
+            .Voters.Where(voter => voter != status.Node)
+            .Select(members.Find)
+            .OfType<MemberInfo>()
+            .Where(voter => !others.Any(other => other.Peer == voter.Peer && other.Profile.Lineage is not { Id: 0 }))
+            .Where(voter => Array.Exists(empty, other => other.Peer == voter.Peer || IsAt(voter, other)))
+            .ToArray();
+        Invariant.Check(lost.Length < status.Voters.Length);
+        return 2 * (status.Voters.Length - lost.Length) > status.Voters.Length
+            ? null
+            : new(
+                ConditionKind.MajorityLost,
+                new(status.Group),
+                ClusterAdvice.LostMajority(
+                    lost.Length,
+                    status.Voters.Length,
+                    Name([.. lost.Select(static voter => string.Join(' ', voter.Addresses.Select(Endpoints.WithoutPeer)))]),
+                    members.Find(status.Node)?.Peer.ToString() ?? status.Node.ToString(),
+                    folder
+                )
+            );
+    }
+
+    /// <summary>Whether a node listens where a voter did.</summary>
+    private static bool IsAt(MemberInfo voter, PeerRecord other) => Endpoints.AreSame(voter.Addresses, other.Profile.Addresses.ToArray());
+
+    private static string Name(string[] nodes) =>
+        string.Join(", ", nodes.Order(StringComparer.Ordinal).Take(NamedMax))
+        + (nodes.Length > NamedMax ? $" and {nodes.Length - NamedMax} more" : "");
+}

@@ -1,0 +1,63 @@
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Consensus;
+using Wetware.Host.Membership;
+using Wetware.Host.Platform.Loops;
+using Wetware.Host.Platform.Net;
+
+namespace Wetware.Host.Control.Founding;
+
+/// <summary>
+/// Looks for nodes where former voters were. Such a host may start again without knowing its cluster, because it lost its disk. Members
+/// already connect to the present voters all the time. The leader does the same with the former ones; without a leader, all voters do. The
+/// pool limits the rate.
+/// </summary>
+/// <param name="group">The group, which remembers a few former voters.</param>
+/// <param name="table">The known nodes.</param>
+/// <param name="pool">The connections to other nodes. It reports when another node answers than the expected one.</param>
+/// <param name="pulse">Wakes it.</param>
+/// <param name="introduce">Receives the address of a former voter that answers, but is not known.</param>
+internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool pool, Pulse pulse, Action<Multiaddr> introduce)
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Looks for them until the node stops.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var changed = group.Changed;
+            await (group.Directory.Places.Count == 0 ? changed.WaitAsync(stop) : Task.CompletedTask).ConfigureAwait(false);
+            await pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+            var status = group.Status;
+            if (
+                group.Directory.Places.Count > 0
+                && status.Voters.Contains(status.Node)
+                && (status.IsLeader || status.Leader == NodeId.None)
+            )
+            {
+                var taken = table.AddressesBut(PeerId.None).Select(Endpoints.ToEndPoint).ToHashSet();
+                foreach (var place in group.Directory.Places.Where(place => !taken.Contains(Endpoints.ToEndPoint(place))))
+                {
+                    _ = MeetAsync(place);
+                }
+            }
+        }
+    }
+
+    private async Task MeetAsync(Multiaddr place)
+    {
+        // The address must name a peer. Otherwise, the pool would not own the connection, and it would leak.
+        Invariant.Check(!place.Peer.IsNone);
+        try
+        {
+            _ = await pool.MeetAsync(place).ConfigureAwait(false);
+            introduce(place);
+        }
+        catch (WetwareException)
+        {
+            // There is no node, or another one, which the pool has reported.
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using System.Net;
+using System.Net.Sockets;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
+using Wetware.Host.Platform.Net;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Control.Founding;
+
+/// <summary>What the nodes at all addresses of <see cref="RuntimeOptions.Join"/> have answered. A name stands for all its addresses.</summary>
+/// <param name="Answers">One for each address at which a node has answered.</param>
+/// <param name="Listed">All addresses; null if a name could not be resolved, so that no address is known to be gone.</param>
+/// <param name="Silent">The number of nodes that have not answered.</param>
+/// <param name="Silence">Why one of them has not.</param>
+/// <param name="Refusal">Why something that listens at an address has not answered. It may be a member.</param>
+internal sealed record FoundingSurvey(
+    IReadOnlyList<(Multiaddr Address, PeerId Peer, FoundingState State)> Answers,
+    IReadOnlySet<Multiaddr>? Listed,
+    int Silent,
+    string? Silence,
+    string? Refusal
+)
+{
+    /// <summary>Asks all addresses at the same time.</summary>
+    public static async Task<FoundingSurvey> TakeAsync(
+        IEnumerable<Multiaddr> join,
+        Dialer dialer,
+        NodeNetwork network,
+        TimeProvider time,
+        CancellationToken stop
+    )
+    {
+        using var limit = stop.WithTimeout(dialer.Timeout, time);
+        var entries = join.Distinct().ToArray();
+        var resolved = await Task.WhenAll(entries.Select(entry => ResolveAsync(entry, network, limit.Token))).ConfigureAwait(false);
+        var listed = resolved.SelectMany(static some => some).ToHashSet();
+        var replies = await Task.WhenAll(listed.Select(address => AskAsync(address, dialer, time, stop))).ConfigureAwait(false);
+        stop.ThrowIfCancellationRequested();
+        var failed = replies.Where(static reply => reply.Failure is not null).ToArray();
+        var unresolved = entries.Where((_, i) => resolved[i].Length == 0).Select(static name => $"{name} has no address").FirstOrDefault();
+        return new(
+            [.. from reply in replies where reply.Failure is null select (reply.Address, reply.Peer, reply.State)],
+            unresolved is null ? listed : null,
+            resolved.Sum(CountSilent),
+            unresolved ?? failed.Select(static reply => reply.Failure!.Message).FirstOrDefault(),
+            failed.Select(static reply => reply.Failure!).FirstOrDefault(static failure => !IsAbsence(failure))?.Message
+        );
+
+        // A host can have an address of each family, and listen on one.
+        int CountSilent(Multiaddr[] addresses) =>
+            addresses
+                .GroupBy(static address => Endpoints.ToEndPoint(address)?.AddressFamily)
+                .Select(family => family.Count(address => Array.Exists(failed, reply => reply.Address.Equals(address))))
+                .DefaultIfEmpty(1)
+                .Min();
+    }
+
+    private static bool IsAbsence(Exception failure) => failure is UnansweredException || failure.InnerException is SocketException;
+
+    /// <summary>A multiaddr has no scope of an IPv6 address.</summary>
+    private static Multiaddr AddressOf(IPAddress ip, int port) =>
+        Multiaddr.Parse(
+            $"/{(ip.AddressFamily == AddressFamily.InterNetworkV6 ? "ip6" : "ip4")}/{new IPAddress(ip.GetAddressBytes())}/tcp/{port}"
+        );
+
+    /// <summary>An address with a peer id means one node, whichever of the name's addresses it has.</summary>
+    private static async Task<Multiaddr[]> ResolveAsync(Multiaddr entry, NodeNetwork network, CancellationToken limit)
+    {
+        if (Endpoints.ToEndPoint(entry) is not DnsEndPoint name || !entry.Peer.IsNone)
+        {
+            return [entry];
+        }
+
+        try
+        {
+            var addresses = await network.ResolveAsync(name).WaitAsync(limit).ConfigureAwait(false);
+            return [.. addresses.Select(address => AddressOf(address, name.Port)).Distinct()];
+        }
+        catch (Exception failure) when (failure is SocketException or ArgumentException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
+
+    private static async Task<(Multiaddr Address, PeerId Peer, FoundingState State, Exception? Failure)> AskAsync(
+        Multiaddr address,
+        Dialer dialer,
+        TimeProvider time,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            var remote = await dialer.DialAsync(address, PeerId.None, stop).ConfigureAwait(false);
+            await using (remote.ConfigureAwait(false))
+            {
+                using var limit = stop.WithTimeout(dialer.Timeout, time);
+                return (address, remote.Peer, await AskAsync(remote, limit.Token).ConfigureAwait(false), null);
+            }
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            return (address, PeerId.None, default, failure);
+        }
+    }
+
+    private static async Task<FoundingState> AskAsync(RemoteNode remote, CancellationToken limit)
+    {
+        try
+        {
+            using var answer = remote.Consensus.Founding(limit);
+            var results = await answer.ConfigureAwait(false);
+            return new(results.HasCluster, results.ExpectedNodes, results.Ballot, results.Vote);
+        }
+        catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
+        {
+            // The node runs a release without founder elections.
+            return default(FoundingState) with { HasCluster = !remote.Directions.Clusters.IsEmpty };
+        }
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException)
+        {
+            throw new WetwareException($"{remote.Address}: {failure.Message}", failure);
+        }
+    }
+}

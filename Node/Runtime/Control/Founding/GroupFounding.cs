@@ -1,0 +1,70 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Raft;
+
+namespace Wetware.Host.Control.Founding;
+
+/// <summary>The beginning of a group on this node, and its end if it never gets any data. Its methods must be called on the loop.</summary>
+/// <param name="id">The group.</param>
+/// <param name="node">Its consensus.</param>
+/// <param name="machine">Its state, which is still empty.</param>
+/// <param name="log">Its log.</param>
+/// <param name="level">The cluster level of a new group.</param>
+internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine machine, ILogWriter log, int level)
+{
+    /// <summary>The digest of <see cref="QueueStateMachine.Blank"/> at each cluster level, from the first. Part of the level's format.</summary>
+    public static ReadOnlySpan<ulong> BlankDigests =>
+        [
+            0xc5daf82c7dfe672a,
+            0x794d449b3cceed5a,
+            0xbf06738eff5f4c49,
+            0x52b63c7dbeaff1f9,
+            0x986deb6f613850e8,
+            0x0b93b7de2008c618,
+            0x881127c5f192c070,
+            0x3b83e3b4b0e175a0,
+        ];
+
+    /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>
+    public static bool IsBlank(ulong digest) => BlankDigests.Contains(digest);
+
+    /// <summary>Makes this node the only voter of a new group, unless it has joined one in the meantime.</summary>
+    /// <param name="self">This node.</param>
+    /// <param name="then">Receives whether this has worked. Called on the loop.</param>
+    public void Found(MemberInfo self, Action<bool> then)
+    {
+        Invariant.Check(IsBlank(machine.Digest));
+        var members = MemberDirectory.Found(self);
+        log.StoreSnapshot(
+            id,
+            new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters(self.Node)),
+            output =>
+            {
+                members.Save(output);
+                output.Write(QueueStateMachine.Blank(level).Snapshot);
+            },
+            stored => then(stored is not null && node.TryFound(stored))
+        );
+    }
+
+    /// <summary>Elects this node if it is the only voter.</summary>
+    public void Lead()
+    {
+        if (node.ConfState is { Voters: [var only], VotersOutgoing.IsEmpty: true } && only == node.Id)
+        {
+            node.Campaign();
+        }
+    }
+
+    /// <summary>
+    /// Ends the group on this node, and with it the loop, if it has no data. No write can be lost: a majority has it before it is
+    /// acknowledged, and a node that has it does not give way.
+    /// </summary>
+    /// <returns>False if the group continues.</returns>
+    /// <exception cref="GaveWayException">The group has ended on this node.</exception>
+    public bool GiveWay() => IsBlank(machine.Digest) && node.Applied == node.LastIndex ? throw new GaveWayException() : false;
+}

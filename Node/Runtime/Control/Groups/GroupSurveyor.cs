@@ -1,0 +1,37 @@
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Control.Placement;
+using Wetware.Host.Replication;
+using Wetware.Host.Services;
+
+namespace Wetware.Host.Control.Groups;
+
+/// <summary>Reads the directory, and asks all members about their replicas. Safe for concurrent use.</summary>
+/// <param name="first">The first group.</param>
+/// <param name="directory">The places of the other groups.</param>
+/// <param name="peers">The other members.</param>
+/// <param name="sites">Describes the members as places.</param>
+/// <param name="eligible">Returns the members that can have a replica, for the groups that cannot be on any.</param>
+internal sealed class GroupSurveyor(
+    RaftGroup first,
+    GroupDirectory directory,
+    GroupPeers peers,
+    GroupSites sites,
+    Func<Task<Dictionary<GroupId, IReadOnlySet<NodeId>>>> eligible
+)
+{
+    /// <summary>The places, with the hosts of machines. Only a linearizable read needs a quorum.</summary>
+    public async Task<List<GroupPlace>> ReadPlacesAsync(bool isLinear)
+    {
+        var places = await directory.ReadAsync(isLinear).ConfigureAwait(false);
+        var hosts = places.Count == 0 ? [] : await eligible().ConfigureAwait(false);
+        return places.ConvertAll(place => place.WithHosts(hosts.GetValueOrDefault(place.Id), first.Topology.Level));
+    }
+
+    public async Task<ClusterSurvey> TakeAsync(bool isLinear, CancellationToken stop)
+    {
+        var places = await ReadPlacesAsync(isLinear).ConfigureAwait(false);
+        var replicas = await peers.SurveyAsync(places.SelectMany(static place => place.Holders), stop).ConfigureAwait(false);
+        return new(replicas, await sites.DescribeAsync(replicas).ConfigureAwait(false), places);
+    }
+}

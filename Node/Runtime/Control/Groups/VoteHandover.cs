@@ -1,0 +1,139 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Control.Placement;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Control.Groups;
+
+/// <summary>
+/// The part of a stopping node in the handover of its votes. It announces its stop, and stays until the leaders have acted on that.
+/// </summary>
+/// <param name="loop">The groups of this node.</param>
+/// <param name="first">The first group.</param>
+/// <param name="surveyor">Finds out how far the handover is.</param>
+/// <param name="leaves">Whether the node leaves for good.</param>
+/// <param name="logger">Learns what is at risk.</param>
+internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor surveyor, bool leaves, ILogger logger)
+{
+    /// <summary>Groups that a warning names.</summary>
+    private const int NamedMax = 10;
+
+    /// <summary>
+    /// The surveys that a leaving node repeats if it was ready, but no majority answers. After a partition, Raft can work over the
+    /// connections of the others while this node's own dials still back off, for up to three seconds.
+    /// </summary>
+    private const int RepeatsMax = 40;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    private volatile bool _wasReady;
+
+    /// <summary>If all members vote in all its groups, none could take over.</summary>
+    private bool MayMove =>
+        leaves || loop.Status.Any(group => group.IsJoint || first.Directory.Members.Any(member => !group.Voters.Contains(member.Node)));
+
+    /// <summary>Announces the stop. The node continues to serve calls.</summary>
+    public void Begin()
+    {
+        if (first.Departure == Departure.None)
+        {
+            _wasReady = first.Topology.IsReady;
+            first.Departure = leaves ? Departure.Leaving : Departure.Stopping;
+        }
+    }
+
+    /// <summary>Waits until nothing more will move. If that takes too long, or a group still needs this node, it logs the risk.</summary>
+    public async Task FinishAsync(CancellationToken limit)
+    {
+        if (first.Departure == Departure.None)
+        {
+            return;
+        }
+
+        if (!MayMove)
+        {
+            await WarnIfNeededAsync(limit).ConfigureAwait(false);
+            return;
+        }
+
+        StopAssessment? last = null;
+        var hasWaited = false;
+        var repeats = leaves && _wasReady ? RepeatsMax : 0;
+        try
+        {
+            while (true)
+            {
+                last = new(await surveyor.TakeAsync(isLinear: false, limit).WaitAsync(limit).ConfigureAwait(false), first.Topology.Node);
+                var step = last.NextStep();
+                if (step == StopStep.Stop && (last.HasHeardMajority || repeats-- <= 0))
+                {
+                    break;
+                }
+
+                if (!hasWaited)
+                {
+                    Log.HandingOver(logger);
+                    hasWaited = true;
+                }
+
+                first.Departure = step == StopStep.AwaitRemoval ? Departure.Released : first.Departure;
+                await Task.Delay(s_pause, loop.Time, limit).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or WetwareException)
+        {
+            Warn(last, failure is WetwareException ? failure.Message : "the timeout of the stop has ended the handover");
+            return;
+        }
+
+        if (leaves || (hasWaited && last.FindRisks(countsHandover: false).Count > 0))
+        {
+            Warn(last, "no other member can take over");
+        }
+        else if (!hasWaited)
+        {
+            await WarnIfNeededAsync(limit).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Warns if this stop puts a group at risk although the operator expects no outage. That happens with two voters after a surge
+    /// deployment from one copy, or with more voters than copies after a scale-in.
+    /// </summary>
+    private async Task WarnIfNeededAsync(CancellationToken limit)
+    {
+        if (first.Status is not { IsReady: true, Voters.Length: 2 or > 3 } status || limit.IsCancellationRequested)
+        {
+            return;
+        }
+
+        var survey = surveyor.TakeAsync(isLinear: false, limit).WaitAsync(limit);
+        await ((Task)survey).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (survey.IsCompletedSuccessfully && await survey.ConfigureAwait(false) is var seen)
+        {
+            var assessment = new StopAssessment(seen, status.Node);
+            if (
+                status.Voters.Any(voter => seen.Find(voter) is { Departure: Departure.None })
+                && assessment.FindRisks(countsHandover: false).Count > 0
+            )
+            {
+                Warn(assessment, "there is no spare, and LeaveOnStop is not set");
+            }
+        }
+    }
+
+    private void Warn(StopAssessment? last, string cause)
+    {
+        var votes = last?.FindVotes() ?? [.. from one in loop.Status where one.Voters.Contains(one.Node) select one.Group];
+        var risks = last?.FindRisks(countsHandover: false) ?? [];
+        if (votes.Count + risks.Count > 0)
+        {
+            var risk =
+                risks.Count > 0
+                    ? string.Join("; ", risks.Take(NamedMax).Select(static one => one.Message))
+                    : "each tolerates one failure less";
+            Log.HandoverIncomplete(logger, cause, votes.Count, string.Join(' ', votes.Take(NamedMax)), risk);
+        }
+    }
+}

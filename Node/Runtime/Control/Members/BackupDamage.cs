@@ -1,0 +1,64 @@
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Queue;
+
+namespace Wetware.Host.Control.Members;
+
+/// <summary>Names the damaged messages and values in a backup.</summary>
+internal static class BackupDamage
+{
+    /// <summary>Those of a group that get a line each.</summary>
+    private const int NamedMax = 16;
+
+    /// <summary>How long the search of a group can delay a backup.</summary>
+    private static readonly TimeSpan s_searchMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// Verifies the payloads that this run has neither written nor scrubbed, and returns a warning for each damaged one. New damage
+    /// fails the checksums of the copy, but a payload that an earlier run gave up as lost passes them.
+    /// </summary>
+    public static async Task<List<string>> FindAsync(ReplicaQueues replica)
+    {
+        var started = replica.Replica.Loop.Time.GetTimestamp();
+        var buffer = Array.Empty<byte>();
+        var next = 0;
+        while (
+            IsInTime()
+            && await replica.CallAsync(machine => machine.Repair.FindStored(next, isUnread: true)).ConfigureAwait(false) is { } chunk
+        )
+        {
+            buffer = buffer.Length < chunk.Bytes ? new byte[chunk.Bytes] : buffer;
+            if (!await Task.Run(() => chunk.Verify(buffer)).ConfigureAwait(false))
+            {
+                await replica.CallAsync(machine => machine.Repair.Report(chunk)).ConfigureAwait(false);
+            }
+
+            next = chunk.Number + 1;
+        }
+
+        var hasMore = true;
+        while (hasMore && IsInTime())
+        {
+            hasMore = await replica.CallAsync(static machine => machine.Repair.Search()).ConfigureAwait(false);
+        }
+
+        var lines = await replica.CallAsync(WarningsOf).ConfigureAwait(false);
+        return hasMore
+            ? [.. lines, $"a part of group {replica.Group.Id} was not searched for damaged messages; 'ww verify' reads all"]
+            : lines;
+
+        bool IsInTime() => replica.Replica.Loop.Time.GetElapsedTime(started) < s_searchMax;
+    }
+
+    /// <summary>One line for each that the machine knows, and one for the number of the rest.</summary>
+    public static List<string> WarningsOf(QueueMachine machine)
+    {
+        var repair = machine.Repair;
+        List<string> lines = [.. repair.List(0, NamedMax).Select(static damaged => $"{damaged.Name} is damaged in the backup")];
+        if (repair.Count > NamedMax)
+        {
+            lines.Add($"at least {repair.Count - NamedMax} more messages and values are damaged in the backup");
+        }
+
+        return lines;
+    }
+}

@@ -1,0 +1,84 @@
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Host.Access;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Membership;
+using Wetware.Protocol.Routing;
+using Wetware.Protocol.Wire;
+using Wetware.Rpc;
+
+namespace Wetware.Host.Control.Members;
+
+/// <summary>
+/// Tells clients why they can trust this node, and where they can continue when it fails. Every client gets this, whatever its rights,
+/// because a failover must not depend on the policy. Safe for concurrent use.
+/// </summary>
+/// <param name="group">The group, whose leader clients need.</param>
+/// <param name="loop">All groups of this node.</param>
+/// <param name="table">The known nodes.</param>
+/// <param name="certificate">Returns the membership certificate of this node.</param>
+/// <param name="authorities">The keys that have signed certificates.</param>
+internal sealed class ClientGuide(
+    RaftGroup group,
+    RaftLoop loop,
+    TableView table,
+    Func<ReadOnlyMemory<byte>> certificate,
+    Authorities authorities
+) : Guide.IServer
+{
+    /// <summary>Addresses of one node that are passed on, so that a host with many leaves room for the others.</summary>
+    private const int AddressesEachMax = 8;
+
+    /// <summary>Completes the answer to a login.</summary>
+    public void Welcome(Terminal.LoginResults.Builder login)
+    {
+        using var guide = Guide.Client.Serve(this);
+        login.SetGuide(guide);
+        Look().Write(login.InitDirections());
+        ReadOnlyMemory<byte>[] credentials = [certificate(), .. authorities.Successions.TakeLast(NodeCredentials.SuccessionsMax)];
+        var wire = login.InitCredentials(credentials.Length);
+        for (var i = 0; i < credentials.Length; i++)
+        {
+            wire.SetData(i, credentials[i].Span);
+        }
+    }
+
+    public ValueTask DirectionsAsync(CallContext<Guide.DirectionsParams.Reader, Guide.DirectionsResults.Builder> call)
+    {
+        Look().Write(call.Results.InitDirections());
+        return ValueTask.CompletedTask;
+    }
+
+    private NodeDirections Look()
+    {
+        var status = group.Status;
+        var own = new Lineage(group.Directory.Histories, isWritten: false);
+        var nodes = new List<(Multiaddr Address, PeerId Peer)>();
+        foreach (ref readonly var record in table.Snapshot.Select(Query.All.Take(NodeDirections.NodesMax)))
+        {
+            if (own.To(record.Profile.Lineage ?? Lineage.None) is Kinship.Same or Kinship.Predecessor)
+            {
+                var peer = record.Peer;
+                nodes.AddRange(record.Profile.Addresses.ToArray().Take(AddressesEachMax).Select(address => (address, peer)));
+            }
+        }
+
+        // Add members from the Raft directory too: after a start, gossip can take seconds to find them.
+        foreach (var member in group.Directory.Members.Where(member => !nodes.Exists(node => node.Peer == member.Peer)))
+        {
+            nodes.AddRange(member.Addresses.Take(AddressesEachMax).Select(address => (address, member.Peer)));
+        }
+
+        // Report no leader if this node cannot serve, as when its disk hangs. Clients then move to another node.
+        var serves = group.Refusal is null && loop.DiskFault != DiskFault.Stalled;
+        return new NodeDirections(
+            serves ? status.Leader : NodeId.None,
+            serves && status.IsLeader,
+            loop.Groups.All.Any(other => other != group && other.Status.IsLeader),
+            own.Ids,
+            [.. nodes.Take(NodeDirections.NodesMax)]
+        );
+    }
+}

@@ -1,0 +1,246 @@
+using System.Buffers.Binary;
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Wetware.Core;
+using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Control.Groups;
+using Wetware.Host.Replication;
+using Wetware.Host.Services;
+using Wetware.Host.Services.Blobs;
+using Wetware.Host.Services.Queues;
+using Wetware.Protocol.Members;
+using Wetware.Raft.Log;
+using Wire = Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Control.Members;
+
+/// <summary>Opens backups of all groups and pinned blobs, from other members where necessary. Safe for concurrent use.</summary>
+internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, GroupRouter queues, BlobService pinned)
+    : IDisposable
+{
+    /// <summary>Groups that store their state at the same time, so that clients keep most of the disks.</summary>
+    private const int OpeningMax = 4;
+
+    /// <summary>The first bytes of the copy of a group. They have its number, index and size, and the checksum of all others.</summary>
+    private const uint HeadBytes = 4096;
+
+    private readonly KeptBackup _kept = new(queues.First.Replica.Loop.Jobs.Guard, peers.Time);
+
+    /// <summary>The copies of this node's replicas.</summary>
+    public ReplicaCopies Own { get; } = new(backups, queues);
+
+    /// <summary>Opens a new backup, or with an id, that one again. A partial one leaves out the groups that do not answer.</summary>
+    /// <exception cref="WetwareException">A group has no leader or cannot store its state, or the backup is gone.</exception>
+    public async Task<BackupCopy> OpenAsync(ulong id, bool isPartial, CancellationToken stop)
+    {
+        if (id != 0 && _kept.Find(id) is { } kept)
+        {
+            return kept;
+        }
+
+        var opened = new ConcurrentDictionary<GroupId, BackupCopy>();
+        List<string> warnings = [];
+        try
+        {
+            if (id == 0)
+            {
+                warnings.AddRange(await OpenNewAsync(opened, isPartial, stop).ConfigureAwait(false));
+                warnings.AddRange(opened.OrderBy(static part => part.Key).SelectMany(static part => part.Value.Warnings));
+                var blobs = await BlobArchive
+                    .OpenAsync(pinned.Pins, pinned.Exchange, queues.First.Group.Status.Level, stop)
+                    .ConfigureAwait(false);
+                warnings.AddRange(blobs.Warnings);
+                if (blobs.Data.Bytes > 0)
+                {
+                    var server = new BlobBackupServer(backups, blobs);
+                    opened[BackupAttachment.Group] = new(Wire.Backup.Client.Serve(server), server.Size);
+                }
+            }
+            else
+            {
+                // A backup of one group outlives a restart, as long as it is the latest snapshot.
+                opened[GroupInfo.First] = await Own.OpenLatestAsync(GroupInfo.First).ConfigureAwait(false);
+            }
+
+            // The first group comes last. So a file that was cut between two groups is not taken for a backup.
+            BackupCopy[] parts = [.. opened.OrderByDescending(static part => part.Key).Select(static part => part.Value)];
+            var hash = await HashAsync(parts, stop).ConfigureAwait(false);
+            if (id != 0 && hash != id)
+            {
+                throw new WetwareException(FailureReason.NotFound, $"this node does not have the backup {id:x16}");
+            }
+
+            var joined = new JoinedBackup(parts, hash, _kept);
+            var backup = new BackupCopy(Wire.Backup.Client.Serve(joined), joined.Size, parts[^1].Index, hash) { Warnings = warnings };
+            _kept.Keep(backup);
+            return backup;
+        }
+        catch
+        {
+            Release(opened);
+            throw;
+        }
+    }
+
+    public void Dispose() => _kept.Dispose();
+
+    private static async Task<ulong> HashAsync(BackupCopy[] parts, CancellationToken stop)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var part in parts)
+        {
+            using var head = part.Client.Read(0, HeadBytes, stop);
+            hash.AppendData((await head.ConfigureAwait(false)).Bytes.Span);
+        }
+
+        return BinaryPrimitives.ReadUInt64BigEndian(hash.GetHashAndReset()) | 1;
+    }
+
+    private static void Release(ConcurrentDictionary<GroupId, BackupCopy> parts)
+    {
+        foreach (var part in parts.Values)
+        {
+            part.Dispose();
+        }
+
+        parts.Clear();
+    }
+
+    private static Task OpenAllAsync(
+        IEnumerable<GroupId> groups,
+        ConcurrentDictionary<GroupId, BackupCopy> parts,
+        Func<GroupId, CancellationToken, Task<BackupCopy>> open,
+        CancellationToken stop
+    ) =>
+        Parallel.ForEachAsync(
+            groups,
+            new ParallelOptions { MaxDegreeOfParallelism = OpeningMax, CancellationToken = stop },
+            async (group, limit) => parts[group] = await open(group, limit).ConfigureAwait(false)
+        );
+
+    /// <summary>A group that was never founded has no data.</summary>
+    private async Task<List<Replication.GroupPlace>> ListFilledAsync() =>
+        (await directory.ReadAsync().ConfigureAwait(false)).FindAll(static place => place.IsFounded || place.Epoch > 0);
+
+    /// <returns>Warnings about the backup as a whole.</returns>
+    private async Task<List<string>> OpenNewAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, bool isPartial, CancellationToken stop)
+    {
+        if ((await directory.ReadAsync().ConfigureAwait(false)).Count == 0)
+        {
+            parts[GroupInfo.First] = await Own.OpenAsync(GroupInfo.First).ConfigureAwait(false);
+            if ((await directory.ReadAsync(isLinear: false).ConfigureAwait(false)).Count == 0)
+            {
+                return [];
+            }
+
+            Release(parts);
+        }
+
+        // Probe the groups before the hold, so that a lost group does not stop the deliveries between the others.
+        var places = await ListFilledAsync().ConfigureAwait(false);
+        var answers = await Task.WhenAll(places.Select(place => queues.AnswersAsync(place.Id, Timeout.InfiniteTimeSpan, stop)))
+            .ConfigureAwait(false);
+        List<GroupId> lacking = [.. places.Where((_, i) => !answers[i]).Select(static place => place.Id)];
+        if (lacking.Count > 0 && !isPartial)
+        {
+            throw new WetwareException(
+                FailureReason.Unavailable,
+                $"no answer from group {string.Join(", ", lacking)}; see 'ww group ls', or back up the others with 'ww backup --partial'"
+            );
+        }
+
+        var warnings = lacking.ConvertAll(static group =>
+            $"the backup lacks group {group}, which does not answer; a restore leaves it empty"
+        );
+        if (!await OpenGroupsAsync(parts, lacking, stop).ConfigureAwait(false))
+        {
+            warnings.Add(
+                "the groups were copied at different moments, because a member runs release 0.6.3 or older; after a restore, a message can "
+                    + "be handled again, or lack a write of its handler to a group other than 1; upgrade all members"
+            );
+        }
+        else if (queues.First.Group.Status.Level is var level and < Protocol.ClusterLevel.Eighth)
+        {
+            warnings.Add(
+                $"the cluster is at level {level}, which admits members of release 0.6.3 and older; this backup is one moment, but none "
+                    + "is while such a member leads a group; upgrade all members, and run 'ww upgrade finalize'"
+            );
+        }
+
+        return warnings;
+    }
+
+    /// <returns>Whether the copies are a consistent cut.</returns>
+    private async Task<bool> OpenGroupsAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, List<GroupId> lacking, CancellationToken stop)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            using var cut = new ClusterCut(queues, Own);
+            List<GroupId> groups;
+
+            // The hold blocks new groups, other backups, and splits, which a restore could not continue.
+            var hold = new DeliveryHold(queues);
+            await using (hold.ConfigureAwait(false))
+            {
+                await hold.AddAsync(GroupInfo.First, stop).ConfigureAwait(false);
+                groups = [.. (await ListFilledAsync().ConfigureAwait(false)).Select(static place => place.Id).Except(lacking)];
+                await Task.WhenAll(groups.Select(group => hold.AddAsync(group, stop))).ConfigureAwait(false);
+                if (!await cut.TryTakeAsync([GroupInfo.First, .. groups], stop).ConfigureAwait(false))
+                {
+                    // No consistent cut is possible, so copy the first group last. It has the keys and locks by default, and then
+                    // contains the writes that belong to each acknowledged message.
+                    await OpenAllAsync(groups, parts, OpenAnyAsync, stop).ConfigureAwait(false);
+                    parts[GroupInfo.First] = await Own.OpenAsync(GroupInfo.First).ConfigureAwait(false);
+                    await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);
+                    return false;
+                }
+
+                await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);
+            }
+
+            try
+            {
+                await OpenAllAsync([GroupInfo.First, .. groups], parts, cut.OpenAsync, stop).ConfigureAwait(false);
+                Invariant.Check(parts.Count == groups.Count + 1);
+                return true;
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable && attempt == 1)
+            {
+                // A leader may have been lost with its captured state. Try once more with the next leader.
+                Release(parts);
+            }
+        }
+    }
+
+    private async Task<BackupCopy> OpenAnyAsync(GroupId group, CancellationToken stop)
+    {
+        var place = directory.Places[group];
+        var trouble = "";
+        foreach (var member in place.Holders.OrderByDescending(member => member == peers.Self && !place.IsMoving))
+        {
+            try
+            {
+                return await (
+                    member == peers.Self
+                        ? Own.OpenAsync(group)
+                        : peers.CallAsync(member, Consensus.Limits.BackupTakenWithin, AskAsync, stop)
+                ).ConfigureAwait(false);
+            }
+            catch (WetwareException failure)
+            {
+                trouble = failure.Message;
+            }
+        }
+
+        throw new WetwareException(FailureReason.Unavailable, $"no member provides a copy of group {group}: {trouble}");
+
+        async Task<BackupCopy> AskAsync(Wire.Consensus.Client remote, CancellationToken limit)
+        {
+            // Check first that the member answers, so that a frozen one does not hold up deliveries for the long timeout of a copy.
+            await remote.Status(all: false, limit).WhenDoneAsync().WaitAsync(GroupPeers.Patience, peers.Time, limit).ConfigureAwait(false);
+            using var answer = remote.Copy(group.Value, limit);
+            var results = await answer.ConfigureAwait(false);
+            return new(results.Backup.AddRef(), results.Size) { Warnings = Protocol.TextList.Read(results.Warnings) };
+        }
+    }
+}

@@ -1,0 +1,235 @@
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus;
+using Wetware.Host.Replication;
+using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wire = Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Control.Members;
+
+/// <summary>
+/// Captures the states of several groups as one consistent cut: if they hold a write, they hold every write that was acknowledged before it
+/// began. The leaders take the steps of <see cref="Consensus.Snapshots.GroupCut"/> together.
+/// </summary>
+internal sealed class ClusterCut : IDisposable
+{
+    /// <summary>The first pause. A leader ends it with its next tick, which is 50 ms later by default.</summary>
+    private const uint PauseMillisecondsMin = 150;
+
+    private const int AttemptsMax = 12;
+
+    /// <summary>Lets the waiting writes through between two attempts. All these delays together outlast an election.</summary>
+    private static readonly TimeSpan s_betweenAttempts = TimeSpan.FromSeconds(0.5);
+
+    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
+
+    // Keeps a renewal from using a capability that is being released.
+    private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<GroupId, Part> _parts = new();
+    private readonly GroupRouter _router;
+    private readonly ReplicaCopies _own;
+    private readonly ITimer _renewal;
+
+    public ClusterCut(GroupRouter router, ReplicaCopies own)
+    {
+        _router = router;
+        _own = own;
+        _renewal = router.First.Replica.Loop.Jobs.Guard.CreateTimer(router.Time, Renew);
+        _renewal.Change(CutServer.Life / 4, CutServer.Life / 4);
+    }
+
+    private GroupPeers Peers => _router.Peers;
+
+    /// <summary>Captures the states.</summary>
+    /// <returns>False if a leader runs a release that cannot take part.</returns>
+    /// <exception cref="WetwareException">A group has no leader, or the leaders are too slow to pause at the same time.</exception>
+    public async Task<bool> TryTakeAsync(IReadOnlyList<GroupId> groups, CancellationToken stop)
+    {
+        var late = 0;
+        for (var attempt = 1; ; attempt++)
+        {
+            var trouble = "the leaders took too long to answer while writes paused";
+            try
+            {
+                if (await FindLeadersAsync(groups, stop).ConfigureAwait(false) is not { } leaders)
+                {
+                    return false;
+                }
+
+                // Distant members need longer: 150 ms twice, then 300 ms, 600 ms, and so on.
+                var pause = Math.Min(PauseMillisecondsMin << Math.Max(0, late - 1), Consensus.Limits.BackupPauseMillisecondsMax);
+                if (await AttemptAsync(leaders, pause, stop).ConfigureAwait(false))
+                {
+                    return true;
+                }
+
+                late++;
+            }
+            catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
+            {
+                trouble = failure.Message;
+            }
+
+            Release();
+            if (attempt == AttemptsMax)
+            {
+                throw new WetwareException(FailureReason.Unavailable, $"the groups could not be copied at one moment: {trouble}");
+            }
+
+            await Task.Delay(s_betweenAttempts, Peers.Time, stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Lets the leader of a group store its captured state, and opens that.</summary>
+    /// <exception cref="WetwareException">It is lost, or cannot store the state.</exception>
+    public Task<BackupCopy> OpenAsync(GroupId group, CancellationToken stop)
+    {
+        return CallAsync(_parts[group], Consensus.Limits.BackupTakenWithin, AskAsync, stop);
+
+        static async Task<BackupCopy> AskAsync(Wire.Consensus.Cut.Client cut, CancellationToken limit)
+        {
+            using var answer = cut.Open(limit);
+            var results = await answer.ConfigureAwait(false);
+            return new(results.Backup.AddRef(), results.Size, new(results.Index)) { Warnings = TextList.Read(results.Warnings) };
+        }
+    }
+
+    public void Dispose()
+    {
+        _renewal.Dispose();
+        Release();
+    }
+
+    private static async Task<bool> IsReadyAsync(Wire.Consensus.Cut.Client cut, CancellationToken limit)
+    {
+        using var answer = cut.Ready(limit);
+        return (await answer.ConfigureAwait(false)).IsReady;
+    }
+
+    /// <summary>Releases the leaders. Those that still pause go on.</summary>
+    private void Release()
+    {
+        lock (_gate)
+        {
+            foreach (var part in _parts.Values)
+            {
+                part.Cut.Dispose();
+            }
+
+            _parts.Clear();
+        }
+    }
+
+    /// <summary>A leader that misses the renewals fails its next step.</summary>
+    private void Renew()
+    {
+        lock (_gate)
+        {
+            foreach (var part in _parts.Values)
+            {
+                _ = RenewAsync(part);
+            }
+        }
+
+        async Task RenewAsync(Part part)
+        {
+            Task renewal = CallAsync(part, CutServer.Life, IsReadyAsync, CancellationToken.None);
+            await renewal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <returns>The status of each leader; null if one runs a release without cuts.</returns>
+    private async Task<List<GroupStatus>?> FindLeadersAsync(IReadOnlyList<GroupId> groups, CancellationToken stop)
+    {
+        var replicas = (await Peers.SurveyAsync([], stop).ConfigureAwait(false)).ToLookup(static replica => replica.Group);
+        List<GroupStatus> leaders = [];
+        foreach (var group in groups)
+        {
+            // Ignore replicas of an older epoch: members that return after their group was recovered can elect a leader of their own.
+            var current = replicas[group].Where(replica => GroupEpoch.Of(replica.Term) >= _router.EpochOf(group));
+            leaders.Add(
+                GroupPeers.LeaderAmong(current)
+                    ?? throw new WetwareException(FailureReason.Unavailable, $"no leader of group {group} answers; see 'ww group ls'")
+            );
+        }
+
+        var able = replicas[GroupInfo.First]
+            .Where(static node => node.Release?.LevelMax >= ClusterLevel.Eighth)
+            .Select(static node => node.Node)
+            .ToHashSet();
+        return leaders.TrueForAll(leader => leader.Node == Peers.Self || able.Contains(leader.Node)) ? leaders : null;
+    }
+
+    private async Task<bool> AttemptAsync(List<GroupStatus> leaders, uint pauseMilliseconds, CancellationToken stop)
+    {
+        await Task.WhenAll(leaders.Select(leader => PrepareAsync(leader.Group, leader.Node, stop))).ConfigureAwait(false);
+        await StepAsync(PauseAsync, stop).ConfigureAwait(false);
+        return await StepAsync(CaptureAsync, stop).ConfigureAwait(false);
+
+        async Task<bool> PauseAsync(Wire.Consensus.Cut.Client cut, CancellationToken limit)
+        {
+            await cut.Pause(pauseMilliseconds, limit).WhenDoneAsync().ConfigureAwait(false);
+            return true;
+        }
+
+        static async Task<bool> CaptureAsync(Wire.Consensus.Cut.Client cut, CancellationToken limit)
+        {
+            using var answer = cut.Capture(limit);
+            return (await answer.ConfigureAwait(false)).IsTaken;
+        }
+    }
+
+    private async Task PrepareAsync(GroupId group, NodeId leader, CancellationToken stop)
+    {
+        var begun =
+            leader == Peers.Self
+                ? _own.BeginCut(group)
+                : await Peers.CallAsync(leader, GroupPeers.Patience, BeginAsync, stop).ConfigureAwait(false);
+        var part = _parts[group] = new(group, leader, begun);
+        var retry = new Retry(s_poll, Peers.Time) { DelayMax = 10 * s_poll, Timeout = Consensus.Limits.BackupTakenWithin };
+        while (!await CallAsync(part, GroupPeers.Patience, IsReadyAsync, stop).ConfigureAwait(false))
+        {
+            if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
+            {
+                throw new WetwareException(FailureReason.TimedOut, $"member {leader} does not finish its snapshot of group {group}");
+            }
+        }
+
+        async Task<Wire.Consensus.Cut.Client> BeginAsync(Wire.Consensus.Client remote, CancellationToken limit)
+        {
+            using var answer = remote.Cut(group.Value, limit);
+            return (await answer.ConfigureAwait(false)).Cut.AddRef();
+        }
+    }
+
+    /// <summary>Takes a step in all groups at once, and returns whether it has succeeded in all.</summary>
+    private async Task<bool> StepAsync(Func<Wire.Consensus.Cut.Client, CancellationToken, Task<bool>> step, CancellationToken stop) =>
+        !(
+            await Task.WhenAll(_parts.Values.Select(part => CallAsync(part, GroupPeers.Patience, step, stop))).ConfigureAwait(false)
+        ).Contains(false);
+
+    private async Task<T> CallAsync<T>(
+        Part part,
+        TimeSpan timeout,
+        Func<Wire.Consensus.Cut.Client, CancellationToken, Task<T>> call,
+        CancellationToken stop
+    )
+    {
+        using var limit = stop.WithTimeout(timeout, Peers.Time);
+        try
+        {
+            return await call(part.Cut, limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+            // Wrap the failure, so that the client does not take the loss of this connection for the loss of its own.
+            var reason = limit.IsCancellationRequested ? "it does not answer" : failure.Message;
+            throw new WetwareException(FailureReason.Unavailable, $"member {part.Leader}, the leader of group {part.Group}: {reason}");
+        }
+    }
+
+    private sealed record Part(GroupId Group, NodeId Leader, Wire.Consensus.Cut.Client Cut);
+}

@@ -1,0 +1,10 @@
+using Microsoft.Extensions.Logging;
+
+namespace Wetware.Host.Control.Members;
+
+/// <summary>The log messages about members. Event ids are unique in the whole host.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(320, LogLevel.Warning, "{What} ({Reason}); {Verb} it with another '--advertise'")]
+    public static partial void NodeUnreached(ILogger logger, string what, string reason, string verb);
+}

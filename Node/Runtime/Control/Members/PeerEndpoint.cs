@@ -1,0 +1,22 @@
+using Wetware.Core;
+using Wetware.Host.Membership;
+using Wetware.Host.Sessions;
+using Wetware.Protocol.Wire;
+
+namespace Wetware.Host.Control.Members;
+
+/// <summary>The services for other nodes of the cluster: Raft messages and gossip. They are not part of a session.</summary>
+/// <param name="consensus">Creates the Raft service for a peer, which speaks only for itself.</param>
+/// <param name="gossip">Receives membership frames.</param>
+internal sealed class PeerEndpoint(Func<PeerId, ConsensusServer> consensus, GossipLoop gossip)
+{
+    /// <summary>Grants them to a node that has logged in, as long as its rights are valid.</summary>
+    public void Write(SessionRights rights, Peering.Builder wire)
+    {
+        Invariant.Check(!rights.IsNone && !rights.Account.IsNone);
+        using var forConsensus = rights.Serve<Protocol.Wire.Consensus.Client>(consensus(rights.Account));
+        using var forGossip = rights.Serve<Gossip.Client>(new GossipServer(gossip, rights.Account));
+        wire.SetConsensus(forConsensus);
+        wire.SetGossip(forGossip);
+    }
+}

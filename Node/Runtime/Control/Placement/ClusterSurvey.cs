@@ -1,0 +1,156 @@
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Replication;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Control.Placement;
+
+/// <summary>The planned members of each group, together with what the members have just reported about their replicas.</summary>
+internal sealed class ClusterSurvey
+{
+    private readonly Dictionary<NodeId, GroupStatus> _nodes = [];
+
+    /// <param name="replicas">The replicas of the nodes that have answered.</param>
+    /// <param name="sites">The members.</param>
+    /// <param name="places">The directory, with the hosts of machines.</param>
+    public ClusterSurvey(IEnumerable<GroupStatus> replicas, List<Site> sites, IEnumerable<GroupPlace> places)
+    {
+        Replicas = replicas.ToLookup(static replica => replica.Group);
+        Sites = sites;
+        foreach (var first in Replicas[GroupInfo.First])
+        {
+            _nodes[first.Node] = first;
+        }
+
+        Places = [.. places.Select(Describe)];
+    }
+
+    public ILookup<GroupId, GroupStatus> Replicas { get; }
+
+    public List<Site> Sites { get; }
+
+    public List<GroupPlace> Places { get; }
+
+    /// <summary>Whether a replica has caught up, and nothing is wrong with it or its machine.</summary>
+    public static bool IsSound(GroupStatus replica) =>
+        replica.IsReady
+        && !replica.Conditions.Any(one =>
+            one is { Severity: >= ConditionSeverity.Error, Kind: not ConditionKind.ReplicaPending }
+            && one.Subject.Group == replica.Group
+            && (one.Replica == replica.Node || one.Replica == NodeId.None)
+        );
+
+    /// <summary>Whether a replica is sound, and does not only store the data of a machine whose code it lacks.</summary>
+    public static bool Works(GroupStatus replica) => IsSound(replica) && !OnlyStores(replica);
+
+    public static bool OnlyStores(GroupStatus replica) =>
+        replica.Conditions.Any(one => one.Kind == ConditionKind.MachineUnregistered && one.Subject.Group == replica.Group);
+
+    public bool Knows(NodeId node) => Sites.Exists(site => site.Node == node) || Places.Exists(place => place.IsAt(node));
+
+    /// <summary>A node's status in the first group; null if it has not answered.</summary>
+    public GroupStatus? Find(NodeId node) => _nodes.GetValueOrDefault(node);
+
+    public bool IsUp(NodeId node) => _nodes.ContainsKey(node);
+
+    /// <summary>Whether a node answers, and its disk takes writes.</summary>
+    public bool CanStore(NodeId node) =>
+        Find(node)
+            ?.Conditions.Any(static one =>
+                one.Kind is ConditionKind.DiskFull or ConditionKind.DiskStalled or ConditionKind.ConsensusStopped
+            ) == false;
+
+    /// <summary>The leader with the latest term; null if no replica leads.</summary>
+    public GroupStatus? LeaderOf(GroupId group) => Replicas[group].Where(static one => one.IsLeader).MaxBy(static one => one.Term);
+
+    /// <summary>The replica that knows the latest members; null if none has answered.</summary>
+    public GroupStatus? LatestOf(GroupId group) => Replicas[group].MaxBy(static one => one.Applied);
+
+    /// <summary>The replicas of a group, without those from before its last recovery.</summary>
+    public IEnumerable<GroupStatus> CurrentReplicas(GroupPlace place) =>
+        Replicas[place.Id].Where(one => GroupEpoch.Of(one.Applied) == place.Epoch);
+
+    /// <summary>Returns a health condition if a group has lost its majority; null if it has not.</summary>
+    public HealthCondition? FindLost(GroupPlace place)
+    {
+        var replicas = CurrentReplicas(place).ToList();
+        var voters = replicas.MaxBy(static one => one.Applied)?.Voters ?? place.Wanted;
+        var down = voters.RemoveAll(voter => place.IsFounded ? replicas.Exists(one => one.Node == voter) : IsUp(voter));
+        return down.IsEmpty || voters.Length - down.Length > voters.Length / 2
+            ? null
+            : new(
+                ConditionKind.GroupUnavailable,
+                new(place.Id),
+                $"no majority, so its queues and keys are unavailable; down: {string.Join(' ', down)}"
+            )
+            {
+                Replica = down[0],
+            };
+    }
+
+    /// <summary>What every node should report: lost groups, and members that say that they have diverged.</summary>
+    public IEnumerable<HealthCondition> FindTroubles()
+    {
+        var diverged =
+            from replica in Replicas.SelectMany(static all => all)
+            from one in replica.Conditions
+            where one.Kind is ConditionKind.DigestMismatch or ConditionKind.LogForked or ConditionKind.MachineDiverged
+            where one.Replica == replica.Node || (one.Replica == NodeId.None && one.Kind == ConditionKind.DigestMismatch)
+            select one with
+            {
+                Replica = replica.Node,
+                Message = $"member {replica.Node} reports: {one.Message}",
+                Severity = one.Kind == ConditionKind.DigestMismatch ? ConditionSeverity.Error : ConditionSeverity.Warning,
+            };
+        return Places.Select(FindLost).OfType<HealthCondition>().Concat(diverged);
+    }
+
+    /// <summary>The members that say that their disks are full or hang, as the others report them.</summary>
+    public IEnumerable<HealthCondition> FindDiskFaults() =>
+        from node in _nodes.Values
+        from one in node.Conditions
+        where one.Kind is ConditionKind.DiskFull or ConditionKind.DiskStalled
+        let fault = one.Kind == ConditionKind.DiskFull ? DiskFault.Full : DiskFault.Stalled
+        select new HealthCondition(
+            ConditionKind.MemberCannotStore,
+            default,
+            $"member {node.Node} stores no commands: {DiskMonitor.Describe(fault)}"
+        )
+        {
+            Replica = node.Node,
+        };
+
+    /// <summary>The members that have not answered, of the groups that have lost their majority.</summary>
+    public IEnumerable<NodeId> FindMissing() =>
+        Places.Where(place => FindLost(place) is not null).SelectMany(static place => place.Holders).Distinct().Where(node => !IsUp(node));
+
+    /// <summary>Whether a group differs from its plan in its voters, spares or leader, or has no leader.</summary>
+    public bool IsAstray(GroupPlace place)
+    {
+        var replicas = Replicas[place.Id];
+        return place.IsMoving
+            || LeaderOf(place.Id) is not { } leader
+            || !leader.Voters.Order().SequenceEqual(place.Wanted.Order())
+            || !leader.Learners.Order().SequenceEqual(place.Spares.Order())
+            // A sleeping leader does not notice that a member has lost its replica.
+            || place.Wanted.Concat(place.Spares).Any(node => IsUp(node) && !replicas.Any(one => one.Node == node && one.IsReady))
+            || (
+                leader.Node != place.Wanted[0]
+                && replicas.Any(one => one.Node == place.Wanted[0] && one.Departure == Departure.None && IsSound(one))
+            );
+    }
+
+    private GroupPlace Describe(GroupPlace place)
+    {
+        var leader = LeaderOf(place.Id);
+        var ready =
+            from replica in Replicas[place.Id]
+            where place.Spares.Contains(replica.Node) && place.Hosts?.Contains(replica.Node) != false
+            where IsSound(replica) && CanStore(replica.Node)
+            select replica.Node;
+        return place with { IsStuck = leader is null, Bytes = leader?.Bytes ?? 0, ReadySpares = ready.ToHashSet() };
+    }
+}

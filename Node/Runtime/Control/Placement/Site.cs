@@ -1,0 +1,31 @@
+using Wetware.Core;
+using Wetware.Protocol;
+
+namespace Wetware.Host.Control.Placement;
+
+/// <summary>A member of the cluster as a place for replicas.</summary>
+/// <param name="Node">The member.</param>
+/// <param name="Zone">Its label "zone"; empty if it has none.</param>
+internal sealed record Site(NodeId Node, string Zone)
+{
+    /// <summary>Whether the member can take replicas: it answers, wants to vote, and is not stopping.</summary>
+    public bool IsOpen { get; init; } = true;
+
+    /// <summary>Whether it answers.</summary>
+    public bool IsUp { get; init; } = true;
+
+    /// <summary>Whether an operator has drained the member. Invariant: <see cref="IsOpen"/> is false then.</summary>
+    public bool IsDrained { get; init; }
+
+    /// <summary>Whether it is stopping.</summary>
+    public Departure Departure { get; init; }
+
+    /// <summary>Whether it has been silent for so long that others take its replicas.</summary>
+    public bool IsDead { get; init; }
+
+    /// <summary>The entries that its replicas have applied lately.</summary>
+    public ulong Traffic { get; init; }
+
+    /// <summary>The room on its disk.</summary>
+    public long FreeBytes { get; init; } = long.MaxValue;
+}

@@ -1,0 +1,253 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Core.Files;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Host.Control.Backup;
+using Wetware.Host.Platform.Storage;
+using Wetware.Host.Replication;
+using Wetware.Host.Services.Blobs;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Protocol.Members;
+using Wetware.Raft.Log;
+
+namespace Wetware.Host.Control.Repair;
+
+/// <summary>
+/// Reads the data at rest, so that damage is found while other copies exist: payloads, files of the indexes, snapshots, the log, blobs
+/// and small files. The loop only says where they are; other threads read them. Between passes, it holds one timer and no memory.
+/// </summary>
+/// <param name="loop">The loop that owns the log and the machines.</param>
+/// <param name="log">The log.</param>
+/// <param name="router">Has the replicas of this node.</param>
+/// <param name="blobs">Returns the blocks of blobs; null if the node has none.</param>
+/// <param name="repair">Learns of damaged entries. Other files report their damage when they are read.</param>
+/// <param name="logger">Learns of each pass.</param>
+internal sealed class Scrubber(
+    RaftLoop loop,
+    WriteAheadLog log,
+    GroupRouter router,
+    Func<BlockFolder?> blobs,
+    DamageRepair repair,
+    ILogger logger
+)
+{
+    /// <summary>Each read counts as at least this many bytes, so that the rate also limits the reads of small files.</summary>
+    private const int ReadBytesMin = 16 << 10;
+
+    /// <summary>Bytes of entries that are read in one step.</summary>
+    private const int EntryBytesMax = 256 << 10;
+
+    /// <summary>The delay of the first pass, so that it does not compete with the start of the node for the disk.</summary>
+    private static readonly TimeSpan s_firstAfter = TimeSpan.FromSeconds(10);
+
+    /// <summary>Shorter pauses are added up, so that the node wakes less often.</summary>
+    private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(50);
+
+    private byte[] _buffer = [];
+    private TimeSpan _pause;
+    private long _bytes;
+
+    /// <summary>The limit on the rate of reading.</summary>
+    public required long BytesPerSecond { get; init; }
+
+    /// <summary>The path of the data folder.</summary>
+    public required DataFolder Folder { get; init; }
+
+    public required FolderLevel Level { get; init; }
+
+    /// <summary>
+    /// Whether the node's key is in the data folder. A key elsewhere is not verified, because it may be available only during the start.
+    /// </summary>
+    public required bool HasKeyInFolder { get; init; }
+
+    /// <summary>Runs passes until the node stops.</summary>
+    /// <param name="interval">From the end of a pass to the start of the next; zero for no passes.</param>
+    /// <param name="stop">Ends them.</param>
+    public async Task RunAsync(TimeSpan interval, CancellationToken stop)
+    {
+        // A new log has no data at rest, and a pass would only read back what the node has just written.
+        for (
+            var wait = interval < s_firstAfter || log.Recovery.IsFresh ? interval : s_firstAfter;
+            interval > TimeSpan.Zero;
+            wait = interval
+        )
+        {
+            await Task.Delay(wait, loop.Time, stop).ConfigureAwait(false);
+            var started = loop.Time.GetTimestamp();
+            try
+            {
+                await PassAsync(stop).ConfigureAwait(false);
+                Metrics.Passes.Add(1);
+                Log.Scrubbed(logger, _bytes >> 20, (long)loop.Time.GetElapsedTime(started).TotalSeconds);
+            }
+            catch (Exception failure) when (failure is WetwareException or IOException or LogException or UnauthorizedAccessException)
+            {
+                stop.ThrowIfCancellationRequested();
+                Log.ScrubFailed(logger, failure.Message);
+            }
+
+            _buffer = [];
+            _bytes = 0;
+        }
+    }
+
+    private async Task PassAsync(CancellationToken stop)
+    {
+        await Task.Run(EvictFiles, stop).WaitAsync(stop).ConfigureAwait(false);
+        log.Snapshots.Parts.BeginScrub();
+        foreach (var replica in router.ListQueues())
+        {
+            await ScrubPayloadsAsync(replica, stop).ConfigureAwait(false);
+        }
+
+        foreach (var part in log.Snapshots.Parts.OpenUnverified())
+        {
+            using (part)
+            {
+                await ReadAsync(part.Length, () => AwaitedRead.TryRead(part, 0, Buffer((int)part.Length)), stop).ConfigureAwait(false);
+            }
+        }
+
+        foreach (var group in await OnLoopAsync(() => log.Groups.ToArray()).ConfigureAwait(false))
+        {
+            await ScrubSnapshotAsync(group, stop).ConfigureAwait(false);
+            await ScrubEntriesAsync(group, stop).ConfigureAwait(false);
+        }
+
+        var folder = blobs();
+        foreach (var block in folder is null ? [] : BlockFile.List(folder.FullPath))
+        {
+            // A block that looks damaged may only have been incomplete. So the blob store reads it again, and deletes it if it is really
+            // damaged.
+            if (await ReadAsync(block.Bytes, () => block.IsDamaged() && folder!.Read(block.Cid) is null, stop).ConfigureAwait(false))
+            {
+                Metrics.Found.Add(1);
+                Log.BlockDamaged(logger, block.Cid.ToString());
+            }
+        }
+
+        await ScrubMetadataAsync(stop).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Drops the files from the page cache, which would hide damage on the disk. Snapshot parts and blobs can be many, so each of those is
+    /// dropped only just before it is read.
+    /// </summary>
+    private void EvictFiles()
+    {
+        foreach (var path in Folder.Files)
+        {
+            if (Path.GetExtension(path) != ".part" && Path.GetFileName(path) != "lock")
+            {
+                FileCache.Evict(path);
+            }
+        }
+    }
+
+    private async Task ScrubMetadataAsync(CancellationToken stop)
+    {
+        var problems = await ReadAsync(0, () => FolderFiles.VerifySmallFiles(Folder.FullPath, log.Identity, HasKeyInFolder), stop)
+            .ConfigureAwait(false);
+        foreach (var problem in problems)
+        {
+            Metrics.Found.Add(1);
+            Log.FileDamaged(logger, problem);
+        }
+
+        foreach (var piece in await OnLoopAsync(log.LocateMetadata).ConfigureAwait(false))
+        {
+            if (
+                await ReadAsync(0, piece.IsDamaged, stop).ConfigureAwait(false)
+                && await OnLoopAsync(() => Level.Repair(piece)).ConfigureAwait(false)
+            )
+            {
+                Metrics.Found.Add(1);
+                Metrics.Repaired.Add(1);
+                Log.MetadataRepaired(logger, piece.Name);
+            }
+        }
+    }
+
+    private async Task ScrubPayloadsAsync(ReplicaQueues replica, CancellationToken stop)
+    {
+        var next = 0;
+        while (await replica.CallAsync(machine => machine.Repair.FindStored(next)).ConfigureAwait(false) is { } chunk)
+        {
+            if (!await ReadAsync(chunk.Bytes, () => chunk.Verify(Buffer(chunk.Bytes)), stop).ConfigureAwait(false))
+            {
+                await replica.CallAsync(machine => machine.Repair.Report(chunk)).ConfigureAwait(false);
+            }
+
+            next = chunk.Number + 1;
+        }
+    }
+
+    private async Task ScrubSnapshotAsync(GroupLog group, CancellationToken stop)
+    {
+        try
+        {
+            using var reader = await OnLoopAsync(() => group.LatestSnapshot is { } latest ? log.Snapshots.Open(group.Id, latest) : null)
+                .ConfigureAwait(false);
+            for (var (at, bytes) = (0L, 1); reader is not null && bytes > 0; at += bytes)
+            {
+                var position = at;
+                bytes = await Task.Run(() => reader.VerifyOwn(position), stop).WaitAsync(stop).ConfigureAwait(false);
+                await PauseAsync(bytes, stop).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure) when (failure is LogFormatException or FileNotFoundException)
+        {
+            // The reader has already reported the damage. The repair replaces the whole snapshot, so the rest need not be read.
+        }
+    }
+
+    private async Task ScrubEntriesAsync(GroupLog group, CancellationToken stop)
+    {
+        // Entries that arrive during the pass have just been written, and must not keep it from ending.
+        var next = LogIndex.Zero;
+        var last = await OnLoopAsync(() => group.LastIndex).ConfigureAwait(false);
+        while (next <= last && await OnLoopAsync(() => group.Locate(next, EntryBytesMax)).ConfigureAwait(false) is { } entries)
+        {
+            if (
+                await ReadAsync(entries.Bytes, entries.FindDamaged, stop).ConfigureAwait(false) is { } index
+                && await OnLoopAsync(() => group.Locate(index, bytesMax: 0)?.FindDamaged() == index).ConfigureAwait(false)
+            )
+            {
+                repair.ReportEntry(group.Id, index);
+            }
+
+            next = entries.Next;
+        }
+    }
+
+    private Task<T> OnLoopAsync<T>(Func<T> call) => loop.CallAsync(GroupInfo.First, call);
+
+    /// <summary>Runs a read within the rate. A disk that hangs does not keep the node from stopping.</summary>
+    private async Task<T> ReadAsync<T>(long bytes, Func<T> read, CancellationToken stop)
+    {
+        var result = await Task.Run(read, stop).WaitAsync(stop).ConfigureAwait(false);
+        await PauseAsync(bytes, stop).ConfigureAwait(false);
+        return result;
+    }
+
+    private Task PauseAsync(long bytes, CancellationToken stop)
+    {
+        Metrics.Scrubbed.Add(bytes);
+        _bytes += bytes;
+        _pause += TimeSpan.FromSeconds((double)Math.Max(bytes, ReadBytesMin) / BytesPerSecond);
+        if (_pause < s_pauseMin)
+        {
+            return Task.CompletedTask;
+        }
+
+        (var pause, _pause) = (_pause, TimeSpan.Zero);
+        return Task.Delay(pause, loop.Time, stop);
+    }
+
+    private Span<byte> Buffer(int bytes) =>
+        (_buffer = _buffer.Length < bytes ? new byte[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)bytes)] : _buffer).AsSpan(
+            0,
+            bytes
+        );
+}

@@ -1,0 +1,143 @@
+using System.Buffers;
+using Wetware.Core;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Platform.Loops;
+using Wetware.Host.Replication;
+using Wetware.Host.Services.Machines.Runner;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Queue;
+using Wetware.Queue.Applications;
+using Wetware.Queue.Storage;
+
+namespace Wetware.Host.Control.State;
+
+/// <summary>
+/// The replicated state of a group: its queues, and beside them at most one machine of the application. Each entry goes to one of the two,
+/// and a snapshot has both. The level, the dates and the digest of the group are in the queues.
+/// </summary>
+/// <param name="payloads">Where the queues store the payloads of their messages.</param>
+/// <param name="memory">Is charged for the state; null outside a node.</param>
+/// <param name="heap">Learns of garbage; null outside a node.</param>
+/// <param name="catalog">The machines of the application; null for a group that does not run.</param>
+internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = null, Heap? heap = null, MachineCatalog? catalog = null)
+    : IStateMachine,
+        IDisposable
+{
+    private long _applicationBytes;
+
+    public QueueStateMachine Queues { get; } = new(payloads, memory, heap);
+
+    public MachineSlot Application { get; } = new(catalog);
+
+    public ulong Clock => Math.Max(Queues.Clock, Application.Clock);
+
+    public long Bytes => Queues.Bytes + (Application.State?.Bytes ?? 0);
+
+    public bool IsBacklogged => Application.State is MachineRunner { IsBacklogged: true };
+
+    public bool LacksDate => Application.LacksDate;
+
+    public ulong Digest => Queues.Digest;
+
+    public bool IsDigestComparable => Queues.IsDigestComparable;
+
+    public long Work => Queues.Work;
+
+    public int Level => Queues.Level;
+
+    public ClockState Dates => Queues.Dates;
+
+    public long SharedBytes => Queues.SharedBytes;
+
+    public long BytesHeld => Queues.BytesHeld;
+
+    public MemoryAlarms Alarms => Queues.Alarms;
+
+    public string? MemoryRefusal => Queues.MemoryRefusal;
+
+    public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
+        Apply(new CommittedCommand(index, time, command.ToArray()), reply);
+
+    public void Apply(in CommittedCommand command, IBufferWriter<byte> reply)
+    {
+        var bytes = command.Bytes.Span;
+        if (MachineKinds.Of(bytes) == MachineKind.Application && Level >= Protocol.ClusterLevel.Second)
+        {
+            Application.Append(command.Index, command.Time, bytes);
+            return;
+        }
+
+        Queues.Apply(command, reply);
+        if (Application.State is not null && DateEntry.From(bytes) is { } date)
+        {
+            Application.Append(command.Index, command.Time, date);
+        }
+    }
+
+    public ColdRead[] Prefetch(in CommittedCommand command) =>
+        MachineKinds.Of(command.Bytes.Span) == MachineKind.Application ? [] : Queues.Prefetch(command);
+
+    public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) =>
+        MachineKinds.Of(command.Span) == MachineKind.Application ? SpaceEffect.Fills : Queues.EffectOf(command);
+
+    /// <summary>
+    /// Answers a query for queues and keys. Queries for the application's machine do not come here: they run on its own thread.
+    /// </summary>
+    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => Queues.Query(query, answer);
+
+    public bool Compact()
+    {
+        ChargeApplication();
+        return Queues.Compact();
+    }
+
+    public IStateCapture Capture() => Application.Capture(Queues.Capture(), isEarly: false);
+
+    public IStateCapture CaptureEarly() => Application.Capture(Queues.Capture(), isEarly: true);
+
+    public void MakeRoom() => Queues.MakeRoom();
+
+    public void Check(IStoredBytes snapshot)
+    {
+        StoredMachine.Cut(snapshot, out var queues)?.Bytes.Dispose();
+        Queues.Check(queues);
+    }
+
+    public Action Load(IStoredBytes snapshot)
+    {
+        var stored = StoredMachine.Cut(snapshot, out var queues);
+        var placeQueues = Queues.Load(queues);
+        return () =>
+        {
+            Application.Load(stored);
+            ChargeApplication();
+            placeQueues();
+        };
+    }
+
+    /// <inheritdoc cref="QueueStateMachine.Clear"/>
+    public void Clear()
+    {
+        Queues.Clear();
+        Application.Load(null);
+        ChargeApplication();
+    }
+
+    public void Dispose()
+    {
+        Queues.Dispose();
+        Application.Dispose();
+        ChargeApplication();
+    }
+
+    private void ChargeApplication()
+    {
+        var bytes = Application.State?.BytesHeld ?? 0;
+        if (bytes != _applicationBytes)
+        {
+            memory?.Change(new(0, 0, _applicationBytes, 0), new(0, 0, bytes, 0));
+            _applicationBytes = bytes;
+        }
+    }
+}

@@ -1,0 +1,165 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using Wetware.Core;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Control.Placement;
+using Wetware.Host.Platform.Budget;
+using Wetware.Host.Platform.Loops;
+using Wetware.Host.Services.Machines.Runner;
+using Wetware.Host.Services.Queues.Local;
+using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wetware.Raft;
+
+namespace Wetware.Host.Control.State;
+
+/// <summary>The states of this node, one for each replica. They share the memory for payloads.</summary>
+internal sealed class GroupStates : IReplicaHost, IDisposable
+{
+    /// <summary>Ticks without a request after which a group sleeps: two seconds at the default tick. Waking it takes no time.</summary>
+    private const int QuiesceTicks = 40;
+
+    /// <summary>
+    /// After a recovery, the offsets of each outbox and the numbers of queues skip ahead by these amounts. They exceed what the surviving
+    /// replica can have missed, so no number is used twice.
+    /// </summary>
+    private const ulong LostMessagesMax = 1 << 28;
+    private const int LostQueuesMax = 1 << 20;
+
+    /// <summary>
+    /// After a recovery, the revision of keys skips ahead by this amount, which exceeds the changes that the surviving replica can have
+    /// missed.
+    /// </summary>
+    private const ulong LostRevisionsMax = 1 << 28;
+
+    private readonly ConcurrentDictionary<GroupId, Replica> _placed = new();
+    private readonly PayloadOptions _payloads;
+    private readonly Heap? _heap;
+    private readonly Func<RaftConfig, RaftConfig> _configure;
+    private readonly Func<GroupSettings> _settings;
+    private Action<RaftGroup, GroupState?>? _changed;
+    private int _count = 1;
+
+    public GroupStates(
+        PayloadOptions payloads,
+        Func<RaftConfig, RaftConfig> configure,
+        Func<GroupSettings> settings,
+        StateMemory? memory = null,
+        Heap? heap = null
+    )
+    {
+        _payloads = payloads with { Sharers = () => Volatile.Read(ref _count), Damaged = ReportDamage };
+        Memory = memory ?? new(MemoryBudget.Process);
+        _heap = heap;
+        _configure = configure;
+        _settings = settings;
+        First = new GroupState(_payloads, Memory, _heap);
+    }
+
+    /// <summary>The machines of the application, which placement groups can have.</summary>
+    public MachineCatalog? Catalog { get; init; }
+
+    /// <summary>The memory of all machines.</summary>
+    public StateMemory Memory { get; }
+
+    /// <summary>The machine of the first group.</summary>
+    public GroupState First { get; }
+
+    /// <inheritdoc cref="PayloadOptions.Damaged"/>
+    public event Action? Damaged;
+
+    /// <summary>Whether a machine has found damage, also before <see cref="Damaged"/> was set.</summary>
+    public bool HasFoundDamage { get; private set; }
+
+    /// <summary>All machines. Safe for concurrent use.</summary>
+    public IEnumerable<GroupState> Machines => _placed.Values.Select(static one => one.Machine).Prepend(First);
+
+    /// <summary>
+    /// Reports each replica of a placement group with its machine, and later with null at its end. Must be called on the loop.
+    /// </summary>
+    public void Watch(Action<RaftGroup, GroupState?> changed)
+    {
+        Invariant.Check(_changed is null);
+        _changed = changed;
+        foreach (var (group, machine) in _placed.Values)
+        {
+            changed(group, machine);
+        }
+    }
+
+    /// <summary>The queues of all machines, the oldest of each first. Must be called on the loop.</summary>
+    public QueueSum[] ListQueues() =>
+        [
+            .. from replica in _placed.Select(static one => (Id: one.Key, one.Value.Machine)).Prepend((Id: GroupInfo.First, Machine: First))
+            from queue in replica.Machine.Queues.Ask(QueueQuery.Queues).Queues
+            let usage = replica.Machine.Queues.Current.UsageOf(queue.Id)
+            where usage is not null
+            orderby queue.Id.Value, replica.Id
+            select new QueueSum(queue.Name, replica.Id, Outbox.StatsOf(queue), usage.Value),
+        ];
+
+    public RaftConfig Configure(RaftConfig config) => _configure(config);
+
+    public RaftGroup Open(Func<IStateMachine, GroupSettings, RaftGroup> create)
+    {
+        _count++;
+        var machine = new GroupState(_payloads, Memory, _heap, Catalog);
+        var group = create(machine, _settings() with { QuiesceTicks = QuiesceTicks });
+        Invariant.Check(_placed.TryAdd(group.Id, new(group, machine)));
+        _changed?.Invoke(group, machine);
+        return group;
+    }
+
+    public IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied, bool awaitsSplit)
+    {
+        var machine = _placed[group.Id].Machine;
+        var reply = new ArrayBufferWriter<byte>();
+        foreach (var entry in unapplied.Where(static entry => !entry.IsConfChange && entry.Data.Length >= EntryHeader.Bytes))
+        {
+            reply.ResetWrittenCount();
+            machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], reply);
+        }
+
+        // Another group may already have received outbox messages that this replica lacks. If their offsets were used again, that group
+        // would skip the new messages as duplicates.
+        foreach (var outbox in Outbox.Among(group.Id, machine.Queues.Ask(QueueQuery.Queues).Queues))
+        {
+            machine.Queues.Current.SkipOffsets(outbox.Id, LostMessagesMax);
+        }
+
+        machine.Queues.Current.SkipQueueNumbers(awaitsSplit ? 0 : LostQueuesMax);
+        machine.Queues.Current.SkipRevisions(machine.Queues.Current.Revision + LostRevisionsMax);
+        machine.Queues.Current.MarkRecovery();
+        machine.Queues.Current.FenceReaders();
+        return machine;
+    }
+
+    public void Close(RaftGroup group)
+    {
+        Invariant.Check(_placed.TryRemove(group.Id, out var replica));
+        _count--;
+        _changed?.Invoke(group, null);
+        replica.Machine.Clear();
+    }
+
+    public void Dispose()
+    {
+        foreach (var machine in Machines)
+        {
+            machine.Dispose();
+        }
+    }
+
+    private void ReportDamage()
+    {
+        HasFoundDamage = true;
+        Damaged?.Invoke();
+    }
+
+    private sealed record Replica(RaftGroup Group, GroupState Machine);
+}

@@ -1,6 +1,0 @@
-using Wetware.Protocol.Health;
-
-namespace Wetware.Host.Machines;
-
-/// <summary>Why a replica of a machine applies no entries, or cannot save its state.</summary>
-internal sealed record MachineFault(ConditionKind Kind, string Message);

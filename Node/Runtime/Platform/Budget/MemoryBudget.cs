@@ -1,0 +1,70 @@
+namespace Wetware.Host.Platform.Budget;
+
+/// <summary>
+/// The bytes of managed memory that one node can take, in named parts. Invariant: <see cref="Parts"/> add up to at most <see
+/// cref="Total"/>. Each other share is within the part that its comment names. Many users also have a fixed limit, which is lower when
+/// there is much memory.
+/// </summary>
+/// <param name="Total">The bytes of all parts.</param>
+internal readonly record struct MemoryBudget(long Total)
+{
+    /// <summary>The least budget that an option can set. Below it, connections have no room for a few large commands.</summary>
+    public const long BytesMin = 128L << 20;
+
+    /// <summary>The heap limit of this process.</summary>
+    public static MemoryBudget Process => new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
+    /// <summary>The state machines of all groups, with their caches.</summary>
+    public long State => PerMille(600);
+
+    /// <summary>What peers can make connections hold.</summary>
+    public long Connections => PerMille(125);
+
+    /// <summary>The entries of a group that are proposed and not yet committed.</summary>
+    public long UncommittedEntries => PerMille(40);
+
+    /// <summary>Large commands between their connection and the log.</summary>
+    public long Commands => PerMille(12);
+
+    /// <summary>Queries that wait for their turn.</summary>
+    public long WaitingQueries => PerMille(33);
+
+    /// <summary>The values of anchors, and half as much for their paths.</summary>
+    public long Anchors => PerMille(24);
+
+    /// <summary>The values in channels.</summary>
+    public long Channels => PerMille(20);
+
+    /// <summary>Subscriptions to topics, and as much for the messages of slow subscribers.</summary>
+    public long Topics => PerMille(36);
+
+    /// <summary>The cache for bytecode.</summary>
+    public long Bytecode => PerMille(55);
+
+    /// <summary>The cache for compiled programs.</summary>
+    public long CompiledCode => PerMille(55);
+
+    /// <summary>The parts that do not overlap.</summary>
+    public long[] Parts =>
+        [State, Connections, UncommittedEntries, Commands, WaitingQueries, Anchors, Channels, Topics, Bytecode, CompiledCode];
+
+    /// <summary>Within <see cref="State"/>: payloads, keys and values that are also on disk.</summary>
+    public long PayloadCache => Total / 5;
+
+    /// <summary>Within <see cref="State"/>: recent changes of keys, for watches.</summary>
+    public long KeyHistory => Total / 16;
+
+    /// <summary>Within <see cref="State"/>: the stored replies to leases.</summary>
+    public long Replies => Total / 8;
+
+    /// <summary>Within <see cref="State"/>: keys and the index of messages. A new snapshot doubles them for a moment.</summary>
+    public long Index => Total / 3;
+
+    /// <summary>Within <see cref="Index"/>: what clients can fill. They are refused first, so that keys can still be revoked.</summary>
+    public long ClientIndex => Total / 4;
+
+    /// <summary>Returns the budget of an option: the heap limit for zero, and never more than that.</summary>
+    public static MemoryBudget Of(long bytesMax) => bytesMax > 0 && bytesMax < Process.Total ? new(bytesMax) : Process;
+
+    private long PerMille(int share) => Total / 1000 * share;
+}

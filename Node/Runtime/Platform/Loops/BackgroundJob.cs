@@ -1,0 +1,64 @@
+namespace Wetware.Host.Platform.Loops;
+
+/// <summary>
+/// Upkeep that runs when it is woken, and then at an interval until it has nothing more to look after. So a node that does not use a
+/// service pays nothing for it. A failed round is repeated. Safe for concurrent use.
+/// </summary>
+/// <param name="name">What it looks after, for the log.</param>
+/// <param name="interval">The longest pause between rounds. The shortest is a tenth of it.</param>
+/// <param name="round">Returns whether another round is needed.</param>
+/// <param name="jobs">Learns of failures.</param>
+internal sealed class BackgroundJob(string name, TimeSpan interval, Func<CancellationToken, Task<bool>> round, JobSupervisor jobs)
+    : IAsyncDisposable
+{
+    private readonly Lock _lock = new();
+    private readonly SemaphoreSlim _wakes = new(0, 1);
+    private readonly CancellationTokenSource _stop = new();
+    private Task? _running;
+
+    public void Wake()
+    {
+        lock (_lock)
+        {
+            if (_wakes.CurrentCount == 0)
+            {
+                _wakes.Release();
+            }
+
+            _running ??= jobs.WatchAsync(name, Task.Run(RunAsync, CancellationToken.None), _stop.Token);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        jobs.Clear(name);
+    }
+
+    private async Task RunAsync()
+    {
+        // The rounds do not belong to the trace of the call that caused the first one.
+        System.Diagnostics.Activity.Current = null;
+        using var timer = jobs.Guard.CreateTimer(jobs.Time, Wake);
+        var failures = 0L;
+        while (true)
+        {
+            await _wakes.WaitAsync(_stop.Token).ConfigureAwait(false);
+            await Task.Delay(interval / 10, jobs.Time, _stop.Token).ConfigureAwait(false);
+            try
+            {
+                timer.Change(
+                    await round(_stop.Token).ConfigureAwait(false) ? interval : Timeout.InfiniteTimeSpan,
+                    Timeout.InfiniteTimeSpan
+                );
+                failures = 0;
+                jobs.Clear(name);
+            }
+            catch (Exception failure) when (!_stop.IsCancellationRequested)
+            {
+                jobs.ReportRound(name, failure, ++failures);
+                timer.Change(interval, Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+}

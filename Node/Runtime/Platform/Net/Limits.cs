@@ -1,0 +1,82 @@
+namespace Wetware.Host.Platform.Net;
+
+/// <summary>The limits of connections, each with its unit and its reason.</summary>
+internal static class Limits
+{
+    /// <summary>Accepted connections. Each takes a socket, some work of a thread, and buffers. Further ones are closed.</summary>
+    public const int ConnectionsMax = 4_096;
+
+    /// <summary>
+    /// Connections without a login: a quarter of all, so that the rest is left for members and clients that are logged in. At this limit
+    /// the oldest one is closed.
+    /// </summary>
+    public const int StrangersMax = 1_024;
+
+    /// <summary>
+    /// Connections of clients, which are not nodes of the cluster: three eighths are left for nodes and for connections without a login.
+    /// One more is closed.
+    /// </summary>
+    public const int ClientsMax = 2_560;
+
+    /// <summary>
+    /// Memory that a connection without a login can take, in bytes. A login needs a few KB. Beyond it the connection is closed.
+    /// </summary>
+    public const long StrangerBytesMax = 1L << 20;
+
+    /// <summary>
+    /// Memory that a connection can take, in bytes: one of the largest messages, and 16 MiB for everything else. Beyond it the connection
+    /// is closed.
+    /// </summary>
+    public const long PeerBytesMax = Rpc.Limits.FrameBytesMax + (16L << 20);
+
+    /// <summary>
+    /// Memory of messages that wait for a peer that does not read, in bytes. Its further calls wait. At twice this size, which one of the
+    /// largest messages does not reach, the connection is closed.
+    /// </summary>
+    public const long SendQueueBytesMax = 48L << 20;
+
+    /// <summary>
+    /// Connections without a login from one address, or from one IPv6 network (/64): many clients can share one. At this limit its oldest
+    /// one is closed.
+    /// </summary>
+    public const int StrangersPerAddressMax = 256;
+
+    /// <summary>Connections of one peer: programs may open several. One more is closed.</summary>
+    public const int ConnectionsPerPeerMax = 256;
+
+    /// <summary>
+    /// Seconds for a handshake. A connection that takes longer is closed. This is long enough for many nodes that start together on a slow
+    /// host, and short enough that silent connections do not accumulate.
+    /// </summary>
+    public const int HandshakeSecondsMax = 15;
+
+    /// <summary>
+    /// Seconds that a connection without a login is sure to have while descriptors are scarce. Then it makes room for others, which may be
+    /// peers.
+    /// </summary>
+    public const int StrangerSecondsScarce = 1;
+
+    /// <summary>
+    /// Seconds from the handshake to a login. A connection without a login takes a thread and a descriptor for nothing, so it is closed.
+    /// </summary>
+    public const int LoginSecondsMax = 15;
+
+    /// <summary>
+    /// Seconds for which a client may be silent while calls wait for it, for example calls to a service that it provides. TCP also waits
+    /// this long for a lost host.
+    /// </summary>
+    public const int SilenceSecondsMax = 30;
+
+    /// <summary>
+    /// Descriptors that are reserved at least: for the log, some peers and the runtime. No connections are accepted until there are more.
+    /// </summary>
+    public const int DescriptorsReservedMin = 32;
+
+    /// <summary>Descriptors that are reserved at most, if the process has a high limit.</summary>
+    public const int DescriptorsReservedMax = 256;
+
+    /// <summary>
+    /// Calls per second of a client that fail or pile up. They take some percent of a processor. Beyond it, the connection pauses.
+    /// </summary>
+    public const int WastedCallsPerSecondMax = 2_000;
+}

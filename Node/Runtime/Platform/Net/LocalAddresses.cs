@@ -1,0 +1,38 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+
+namespace Wetware.Host.Platform.Net;
+
+/// <summary>
+/// Determines the addresses that a listener announces: its own one, or those of the host if it listens on all of them.
+/// </summary>
+internal static class LocalAddresses
+{
+    public static IEnumerable<Multiaddr> Announced(NodeNetwork network, EndPoint endPoint, PeerId peer) =>
+        endPoint is IPEndPoint ip && (ip.Address.Equals(IPAddress.Any) || ip.Address.Equals(IPAddress.IPv6Any))
+            ? OfMachine(network, ip, peer)
+            : [Endpoints.FromEndPoint(endPoint, peer)];
+
+    private static IEnumerable<Multiaddr> OfMachine(NodeNetwork machine, IPEndPoint ip, PeerId peer)
+    {
+        var all = machine.ListInterfaces();
+        var addresses = AddressesOf(all.Where(static network => network.OperationalStatus == OperationalStatus.Up));
+
+        // A node can start before its link is up. Linux has the address by then, and takes local connections to it.
+        if (OperatingSystem.IsLinux() && addresses.All(IPAddress.IsLoopback))
+        {
+            addresses = AddressesOf(all);
+        }
+
+        return addresses.OrderBy(IPAddress.IsLoopback).Select(address => Endpoints.FromEndPoint(new IPEndPoint(address, ip.Port), peer));
+
+        IEnumerable<IPAddress> AddressesOf(IEnumerable<NetworkInterface> networks) =>
+            networks
+                .SelectMany(static network => network.GetIPProperties().UnicastAddresses)
+                .Select(static unicast => unicast.Address)
+                .Where(address => address.AddressFamily == ip.AddressFamily && !address.IsIPv6LinkLocal);
+    }
+}

@@ -1,0 +1,33 @@
+using System.Net;
+using System.Net.NetworkInformation;
+
+namespace Wetware.Host.Platform.Net;
+
+/// <summary>Tells from the system's table of sockets whether any other node can reach this one. It sends nothing.</summary>
+internal static class LocalNeighbours
+{
+    /// <summary>A local resolver also has one port for both protocols.</summary>
+    private const int DnsPort = 53;
+
+    /// <summary>Whether a node listens on loopback only, and no other node listens on this host. False if that is unknown.</summary>
+    /// <param name="own">Where the node listens.</param>
+    /// <param name="network">The network of the node.</param>
+    public static bool AreNone(IReadOnlyList<EndPoint> own, NodeNetwork network)
+    {
+        try
+        {
+            var system = network.ReadSockets();
+            return AreNone(own, system.GetActiveTcpListeners(), system.GetActiveUdpListeners());
+        }
+        catch (Exception failure)
+            when (failure is NetworkInformationException or PlatformNotSupportedException or IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Every node has a TCP and a UDP socket at the same address. A table without those of this node is incomplete.</summary>
+    public static bool AreNone(IReadOnlyList<EndPoint> own, IEnumerable<IPEndPoint> tcp, IEnumerable<IPEndPoint> udp) =>
+        own.All(static one => one is IPEndPoint { Address: var address } && IPAddress.IsLoopback(address))
+        && tcp.Intersect(udp).Where(static pair => pair.Port != DnsPort).ToHashSet<EndPoint>().SetEquals(own);
+}

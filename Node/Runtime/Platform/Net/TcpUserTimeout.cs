@@ -1,0 +1,31 @@
+using System.Net.Sockets;
+
+namespace Wetware.Host.Platform.Net;
+
+/// <summary>
+/// Sets TCP_USER_TIMEOUT on sockets. Keep-alive probes only an idle connection. With data in flight to a vanished peer, Linux
+/// retransmits for 15 minutes, and the programs of that peer's session would keep running for that long.
+/// </summary>
+internal static class TcpUserTimeout
+{
+    // TCP_USER_TIMEOUT of tcp(7).
+    private const int Option = 18;
+
+    /// <summary>The timeout. It also cuts keep-alive probing short, so it equals the time that the probes take.</summary>
+    private const int Milliseconds = 30_000;
+
+    public static void Set(Socket socket)
+    {
+        try
+        {
+            if (OperatingSystem.IsLinux() && socket.ProtocolType == ProtocolType.Tcp)
+            {
+                socket.SetRawSocketOption((int)ProtocolType.Tcp, Option, BitConverter.GetBytes(Milliseconds));
+            }
+        }
+        catch (SocketException)
+        {
+            // An emulator can lack the option.
+        }
+    }
+}

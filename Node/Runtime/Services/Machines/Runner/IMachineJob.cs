@@ -1,0 +1,18 @@
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Services.Machines.Runner;
+
+/// <summary>Work for the thread of a machine, between two of its entries.</summary>
+internal interface IMachineJob
+{
+    /// <summary>The job fails instead of waiting for its turn once the machine's liveness is this bad.</summary>
+    MachineLiveness FailsAt => MachineLiveness.Hung;
+
+    void Run(MachineCore core);
+
+    /// <summary>Called when the machine has stopped, or does not get to it. It has no effect on a job that has run.</summary>
+    void Fail(string reason);
+
+    /// <summary>Called when its batch has ended, and the mailbox no longer uses it.</summary>
+    void Release() { }
+}

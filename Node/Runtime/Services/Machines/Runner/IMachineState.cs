@@ -1,0 +1,25 @@
+using Wetware.Core;
+using Wetware.Host.Consensus.StateMachines;
+
+namespace Wetware.Host.Services.Machines.Runner;
+
+/// <summary>Takes the committed entries of a machine of the application. Called by the loop, which it never makes wait.</summary>
+internal interface IMachineState : IDisposable
+{
+    /// <summary>Why this replica applies no entries; null if it does. Safe for concurrent use.</summary>
+    MachineFault? Fault { get; }
+
+    /// <summary>Whether <see cref="Capture"/> can replace the log. Otherwise, <see cref="MachineHistory"/> makes the snapshots.</summary>
+    bool CanCapture { get; }
+
+    /// <summary>The approximate size of its part of a snapshot. Safe for concurrent use.</summary>
+    long Bytes { get; }
+
+    /// <summary>The approximate memory that the node holds for it, without the application's own state. Safe for concurrent use.</summary>
+    long BytesHeld { get; }
+
+    void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry);
+
+    /// <summary>Captures the state after the entries so far, as the two sections that <see cref="StoredMachine"/> reads.</summary>
+    IStateCapture Capture();
+}

@@ -1,0 +1,35 @@
+namespace Wetware.Host.Services.Machines.Runner;
+
+/// <summary>The limits of a node for the state machines of applications.</summary>
+internal static class Limits
+{
+    /// <summary>Bytes of entries and queries that wait for a machine's thread. Further entries wait in the log, and calls are retried.</summary>
+    public const long BacklogBytesMax = 8 << 20;
+
+    /// <summary>Bytes that a waiting entry or query costs besides its own.</summary>
+    public const int JobBytes = 256;
+
+    /// <summary>Bytes of entries that a node keeps in memory for a machine that it has not registered. Beyond it, it reads the log.</summary>
+    public const long UnappliedBytesMax = 64 << 20;
+
+    /// <summary>Bytes of a chunk of a machine's snapshot.</summary>
+    public const int ChunkBytes = 256 << 10;
+
+    /// <summary>
+    /// An early snapshot, such as a backup, carries the entries since the last saved state, so that a new build can replay them. Once it
+    /// carries more bytes than this, the next one saves the state instead.
+    /// </summary>
+    public const long CarriedBytesMax = 4 << 20;
+
+    /// <summary>Bytes by which the verification of a snapshot can be behind its writer. Beyond it, the writer waits.</summary>
+    public const int VerifierBufferBytes = 16 << 20;
+
+    /// <summary>The assumed memory of a loaded state, for each byte of its snapshot. Without that much room, it is not verified.</summary>
+    public const int LoadedBytesPerByte = 4;
+
+    /// <summary>How long a Load that verifies a snapshot can go without reading or returning. Then it counts as failed.</summary>
+    public static readonly TimeSpan VerifierTimeout = TimeSpan.FromMinutes(2);
+
+    /// <summary>How long a stopping node waits until a machine is disposed of. Then its thread is left to itself.</summary>
+    public static readonly TimeSpan DisposalTimeout = TimeSpan.FromSeconds(2);
+}

@@ -1,0 +1,15 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Host.Services.Machines.Runner;
+
+/// <summary>The state machines that a running node has registered.</summary>
+/// <param name="Machines">The machines.</param>
+/// <param name="Time">The clock of the node.</param>
+/// <param name="Logger">The logger of the node.</param>
+internal sealed record MachineCatalog(IReadOnlyList<MachineRegistration> Machines, TimeProvider Time, ILogger Logger)
+{
+    public MachineRegistration? Find(MachineNames names) => Find(names.Current) ?? Find(names.Former);
+
+    private MachineRegistration? Find(string? name) => Machines.FirstOrDefault(machine => machine.Name == name);
+}

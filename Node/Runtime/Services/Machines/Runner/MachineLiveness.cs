@@ -1,0 +1,16 @@
+namespace Wetware.Host.Services.Machines.Runner;
+
+/// <summary>How the thread of a machine keeps up with its work. A greater value is worse.</summary>
+internal enum MachineLiveness
+{
+    Current,
+
+    /// <summary>Its oldest work has waited for long. New calls go to other replicas.</summary>
+    Lagging,
+
+    /// <summary>One call of the application's code takes long. The calls that wait behind it go to other replicas too.</summary>
+    Stalled,
+
+    /// <summary>A call of the application's code has neither returned nor written snapshot data for a long time.</summary>
+    Hung,
+}

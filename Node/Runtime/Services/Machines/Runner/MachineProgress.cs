@@ -1,0 +1,63 @@
+using Wetware.Core;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Services.Machines.Runner;
+
+/// <summary>A copy of the counters of a machine after its last batch of work, which other threads can read.</summary>
+internal readonly record struct MachineProgress
+{
+    public MachineProgress(MachineCore core)
+    {
+        Applied = core.Applied;
+        Version = core.Version;
+        Commands = core.Commands;
+        Clock = core.Clock;
+        NextDue = core.NextDue;
+        Unpublished = core.Unpublished.Count;
+        BytesHeld = core.BytesHeld;
+        Divergence = core.Divergence;
+        Unreadable = core.Unreadable;
+        Checksum = core.Checksum;
+        HasChecksums = core.Comparison is not null;
+        Checkpoint = core.Comparison?.Checkpoint ?? default;
+        Decided = core.Comparison?.Decided ?? default;
+        HasChanged = core.Checksum != core.Comparison?.Checksum || core.Comparison.IsAccepted;
+        MayReport = core.Comparison?.MayReport != false;
+    }
+
+    public LogIndex Applied { get; }
+
+    public int Version { get; }
+
+    public ulong Commands { get; }
+
+    public ulong Clock { get; }
+
+    public ulong NextDue { get; }
+
+    public int Unpublished { get; }
+
+    public long BytesHeld { get; }
+
+    public Divergence? Divergence { get; }
+
+    public UnreadableEntries? Unreadable { get; }
+
+    public ulong Checksum { get; }
+
+    /// <summary>
+    /// Whether the machine has applied an entry of cluster level 4, from which on replicas compare checksums of their results.
+    /// </summary>
+    public bool HasChecksums { get; }
+
+    public LogIndex Checkpoint { get; }
+
+    public LogIndex Decided { get; }
+
+    /// <summary>
+    /// Whether the machine has produced results since the last checkpoint, at which the replicas compare their checksums.
+    /// </summary>
+    public bool HasChanged { get; }
+
+    public bool MayReport { get; }
+}

@@ -1,0 +1,422 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus.StateMachines;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Services.Machines.Runner;
+
+/// <summary>
+/// Runs a replica of an application's state machine on a thread of its own, so that slow or failing code delays neither Raft nor another
+/// group. Entries, queries and snapshots share one queue, and so see the state in the order of the log. Safe for concurrent use.
+/// </summary>
+/// <remarks>
+/// For example, the loop queues entry 20, a snapshot, and entry 21, and continues at once. However far the thread is behind, the snapshot
+/// contains entry 20 and not 21, as its index says.
+/// </remarks>
+internal sealed class MachineRunner : IMachineState
+{
+    private readonly Action<MachineRunner> _changed;
+    private readonly ILogger _logger;
+    private readonly KeyValuePair<string, object?> _tag;
+    private readonly MachineMailbox _mailbox;
+    private readonly Thread _thread;
+    private readonly CancellationTokenSource _ended = new();
+
+    // Guards the progress, which is too large for one read.
+    private readonly Lock _gate = new();
+    private MachineProgress _progress;
+    private volatile MachineCore? _watched;
+    private volatile Stage _stage;
+    private volatile SaveJob? _lastSave;
+    private volatile bool _isChecked;
+    private volatile bool _isOutvoted;
+    private volatile bool _hasOldCommands;
+    private SharedStateCheck? _sharing;
+
+    // The last entry that the thread has taken from the mailbox. Invariant: it only grows, so no entry is applied twice.
+    private LogIndex _taken;
+    private long _bytes;
+    private long _savedBytes;
+
+    /// <param name="registration">The machine.</param>
+    /// <param name="stored">The snapshot from which it starts, and which it disposes of; null for the initial state.</param>
+    /// <param name="changed">Called after some entries or jobs, and when a fault begins.</param>
+    /// <param name="clock">Times the watchdog.</param>
+    /// <param name="logger">Learns of faults.</param>
+    public MachineRunner(
+        MachineRegistration registration,
+        StoredMachine? stored,
+        Action<MachineRunner> changed,
+        TimeProvider clock,
+        ILogger logger
+    )
+    {
+        Registration = registration;
+        _changed = changed;
+        _logger = logger;
+        _tag = new(Metrics.NameTag, registration.Name);
+        _bytes = stored?.PartBytes ?? 0;
+        _savedBytes = stored?.SavedBytes ?? 0;
+        Saver = new(registration, () => changed(this), logger, _ended.Token);
+        var guard = new Guard(Fail);
+        _mailbox = new(() => _watched is { } core ? (core.Commands + core.Applied.Value, Saver.Written) : null, Worsened, clock, guard);
+        _thread = guard.CreateThread("wetware-machine", () => Run(stored));
+        // The counter is published with 0. If its first value were 1, monitoring would see no increase at the first stop.
+        Metrics.Stops.Add(0, _tag);
+    }
+
+    /// <summary>The life of the thread. Only that thread changes it, and a failure leads from any stage to <see cref="Ended"/>.</summary>
+    private enum Stage
+    {
+        /// <summary>The instance is created, and loads its saved state. That may take any time, so the watchdog is off.</summary>
+        Loading,
+
+        /// <summary>The instance applies the entries that its snapshot carries after the saved state.</summary>
+        Replaying,
+
+        /// <summary>The instance works on the entries and jobs of the mailbox.</summary>
+        Running,
+
+        /// <summary>The instance is being disposed of, or has been.</summary>
+        Ended,
+    }
+
+    public MachineRegistration Registration { get; }
+
+    public MachineSaver Saver { get; }
+
+    /// <summary>The requests that wait for replies.</summary>
+    public ReplyWaiters Waiters { get; } = new();
+
+    public MachineFault? Fault => _mailbox.Fault;
+
+    public MachineLiveness Liveness => _mailbox.Liveness;
+
+    /// <inheritdoc cref="IStateMachine.IsBacklogged"/>
+    public bool IsBacklogged => _mailbox.IsBacklogged;
+
+    /// <summary>Whether the machine has loaded its snapshot, and its thread has not ended.</summary>
+    public bool IsLoaded => _stage == Stage.Running;
+
+    /// <summary>
+    /// Checks commands before they are proposed; null if the machine accepts any bytes. Set once <see cref="IsLoaded"/> is true.
+    /// </summary>
+    public ICommandValidator? Validator { get; private set; }
+
+    /// <inheritdoc cref="MachineInstance.BuildOf"/>
+    public ulong Build { get; private set; }
+
+    /// <summary>
+    /// Whether the checks after its start have ended: it has caught up, was compared with its peers, and has tried a snapshot.
+    /// </summary>
+    public bool IsChecked
+    {
+        get => _isChecked;
+        set => _isChecked = value;
+    }
+
+    /// <summary>
+    /// Whether the replica has passed the checks after its start, and agrees with the majority. Only then may its saved state replace the
+    /// log.
+    /// </summary>
+    /// <remarks>
+    /// Node 3 starts with a faulty build, which computes a wrong result for entry 20. If it saved that state and dropped the log up to 20,
+    /// going back to the old build would load the wrong result. With the log, the old build computes the right one.
+    /// </remarks>
+    public bool IsTrusted => _isChecked && !_isOutvoted;
+
+    /// <summary>Whether a majority of the replicas has recorded other results for the same entries than this one.</summary>
+    public bool IsOutvoted => _isOutvoted;
+
+    public bool CanCapture => IsTrusted && Fault is null && Saver.Fault is null && Liveness != MachineLiveness.Hung;
+
+    /// <summary>The state of the machine after its last work.</summary>
+    public MachineProgress Latest
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _progress;
+            }
+        }
+    }
+
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>The bytes of log entries that the last snapshot carries in addition to the saved state.</summary>
+    public long CarriedBytes => Bytes - Volatile.Read(ref _savedBytes);
+
+    /// <summary>
+    /// Whether the next snapshot should save the state, so that a start no longer replays commands from before cluster level 4. True only
+    /// once the machine has reached that level, and has met no unreadable command.
+    /// </summary>
+    public bool NeedsSave => _hasOldCommands && Latest is { HasChecksums: true, Unreadable: null };
+
+    public long BytesHeld => Fault is null ? Latest.BytesHeld + _mailbox.Bytes : 0;
+
+    public void Start() => _thread.UnsafeStart();
+
+    /// <summary>
+    /// Queues a committed entry. A machine that has stopped drops it, and <see cref="MachineHistory"/> reads it from the log when a
+    /// snapshot needs it.
+    /// </summary>
+    public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry) => _mailbox.Add(index, time, entry);
+
+    public IStateCapture Capture() => BeginSave();
+
+    /// <summary>
+    /// Tests that the state can be saved and loaded, without storing it. <see cref="Saver"/> has the result. Must not be called while
+    /// <see cref="CanCapture"/> is true, because a real snapshot could start meanwhile.
+    /// </summary>
+    public async Task TrySnapshotAsync()
+    {
+        var job = BeginSave();
+        Task trial = Task.Factory.StartNew(
+            () => job.Save(null),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+        await trial.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Records the size of the machine's part of a snapshot that was just written.</summary>
+    public void CountStored(long bytes) => Volatile.Write(ref _bytes, bytes);
+
+    /// <summary>Runs a function on the thread, after the entries so far.</summary>
+    /// <param name="call">The function.</param>
+    /// <param name="bytes">The memory that it holds while it waits.</param>
+    /// <exception cref="WetwareException">The machine has stopped, or hangs.</exception>
+    public Task<T> CallAsync<T>(Func<MachineCore, T> call, int bytes = 0) => Post(new CallJob<T>(call), bytes).Task;
+
+    /// <summary>Queues a job for the machine's thread. Its bytes count towards the backlog while it waits.</summary>
+    public T Post<T>(T job, int bytes)
+        where T : IMachineJob
+    {
+        _mailbox.Add(job, bytes);
+        return job;
+    }
+
+    /// <summary>Ends the thread after its current entry, without waiting for that.</summary>
+    public void Dispose()
+    {
+        _ = Stop(new(ConditionKind.MachineBehind, $"this replica of machine '{Registration.Name}' has ended"));
+        _mailbox.Dispose();
+    }
+
+    /// <summary>
+    /// After <see cref="Dispose"/>, waits a moment until the instance is disposed of, unless its code is known to be stuck.
+    /// </summary>
+    public void Join() => _thread.Join(Liveness >= MachineLiveness.Stalled ? TimeSpan.Zero : Limits.DisposalTimeout);
+
+    private SaveJob BeginSave() => Post(_lastSave = new(Saver, CountSaved), bytes: 0);
+
+    private void CountSaved(long bytes)
+    {
+        Volatile.Write(ref _savedBytes, bytes);
+        _hasOldCommands = !Latest.HasChecksums;
+        CountStored(bytes);
+    }
+
+    private void Run(StoredMachine? stored)
+    {
+        MachineCore? core = null;
+        try
+        {
+            using (stored?.Bytes)
+            {
+                core = new(Registration);
+                Build = MachineInstance.BuildOf(core.Machine);
+                Validator = core.Machine as ICommandValidator;
+                Load(core, stored);
+            }
+
+            BecomeRunning(core);
+            while (_mailbox.Take() is { } batch)
+            {
+                Work(core, batch);
+                Publish(core);
+                _changed(this);
+            }
+        }
+        catch (Exception failure)
+        {
+            // Whatever the application throws, the node and its other groups continue.
+            Fail(failure);
+        }
+
+        // Another thread may still be writing a copy of the state, which can share resources with the instance. So the disposal waits for
+        // it.
+        _lastSave?.Written.Wait(Limits.DisposalTimeout, CancellationToken.None);
+        BecomeEnded();
+        if (MachineInstance.Dispose(core?.Machine) is { } thrown)
+        {
+            Log.DisposalFailed(_logger, Registration.Name, thrown);
+        }
+    }
+
+    private void Load(MachineCore core, StoredMachine? stored)
+    {
+        _sharing = new(Registration, core.Machine);
+        if (_sharing.IsTooLarge)
+        {
+            Log.SharingUnchecked(_logger, Registration.Name);
+        }
+
+        _sharing.Probe();
+        using (var saved = stored is { SavedBytes: > 0 } ? stored.OpenSaved() : null)
+        {
+            if (saved is not null && RoundTripCheck.Restore(Registration, core, saved, digest: null) is { } finding)
+            {
+                Log.Lost(_logger, Registration.Name, finding);
+            }
+        }
+
+        _sharing.Observe();
+        BecomeReplaying(core);
+        foreach (var (index, time, entry) in stored?.ReadEntries().TakeWhile(_ => Fault is null) ?? [])
+        {
+            Apply(core, index, time, entry);
+        }
+    }
+
+    private void BecomeReplaying(MachineCore core)
+    {
+        Invariant.Check(_stage == Stage.Loading);
+        _stage = Stage.Replaying;
+        _watched = core;
+
+        // The entries in a snapshot can hang like any others. The watchdog runs only while work waits, so an empty call is queued.
+        _ = CallAsync(static _ => true);
+    }
+
+    private void BecomeRunning(MachineCore core)
+    {
+        Invariant.Check(_stage == Stage.Replaying);
+
+        // The progress comes first, because a thread that sees the new stage reads it.
+        Publish(core);
+        _stage = Stage.Running;
+        _changed(this);
+    }
+
+    private void BecomeEnded()
+    {
+        _watched = null;
+        _stage = Stage.Ended;
+    }
+
+    private void Work(MachineCore core, MachineInbox batch)
+    {
+        Invariant.Check(_stage == Stage.Running);
+        var started = Stopwatch.GetTimestamp();
+        var commands = core.Commands;
+        for (var i = 0; i < batch.Items.Count && _mailbox.TryBegin(i); i++)
+        {
+            var (job, index, time, range) = batch.Items[i];
+            if (job is null)
+            {
+                Invariant.Check(index > _taken);
+                _taken = index;
+                Apply(core, index, time, batch[range]);
+            }
+            else
+            {
+                if (job is SaveJob)
+                {
+                    // A snapshot is verified by loading it into a second instance. If the instances shared their state, that would
+                    // overwrite the running one.
+                    _sharing!.Verify();
+                }
+
+                job.Run(core);
+            }
+        }
+
+        Metrics.Commands.Add((long)(core.Commands - commands), _tag);
+        Metrics.ApplyTime.Add(Stopwatch.GetElapsedTime(started).TotalSeconds, _tag);
+    }
+
+    private void Apply(MachineCore core, LogIndex index, ulong time, ReadOnlySpan<byte> entry)
+    {
+        var request = MachineRequest.Read(entry);
+        var version = core.Version;
+        var reply = core.Apply(index, time, entry);
+        _sharing?.Observe();
+        _isOutvoted = core.Divergence is { IsOutvoted: true };
+        if (request.HasCommands || request.Kind == MachineRequestKind.OpenSession)
+        {
+            Waiters.Answer(request, reply);
+        }
+
+        if (request.HasCommands && core.Comparison is null)
+        {
+            _hasOldCommands = true;
+        }
+
+        if (core.Version != version)
+        {
+            Log.Switched(_logger, Registration.Name, core.Version, index.Value);
+        }
+
+        if (core.Refusal is var (refusedAt, finding) && refusedAt == index)
+        {
+            Log.Refused(_logger, Registration.Name, index.Value, finding);
+        }
+
+        if (core.Unreadable?.Last == index)
+        {
+            Log.Unreadable(_logger, Registration.Name, index.Value);
+        }
+    }
+
+    private void Publish(MachineCore core)
+    {
+        lock (_gate)
+        {
+            _progress = new(core);
+        }
+    }
+
+    private void Worsened(MachineLiveness liveness)
+    {
+        if (liveness >= MachineLiveness.Stalled)
+        {
+            Waiters.AbandonAll();
+        }
+
+        if (liveness == MachineLiveness.Hung)
+        {
+            Log.Hung(_logger, Registration.Name, Latest.Applied.Value);
+        }
+
+        _changed(this);
+    }
+
+    private void Fail(Exception failure)
+    {
+        var stopped =
+            failure as MachineStoppedException
+            ?? new($"machine '{Registration.Name}' has stopped: {MachineText.Describe(failure)}", failure);
+        if (Stop(new(stopped.Kind, stopped.Message)))
+        {
+            Log.Stopped(_logger, stopped.Message, stopped.InnerException);
+            Metrics.Stops.Add(1, _tag);
+            _changed(this);
+        }
+    }
+
+    /// <summary>Fails all that waits. Returns false if the machine had stopped before.</summary>
+    private bool Stop(MachineFault fault)
+    {
+        var wasRunning = _mailbox.Close(fault);
+        Waiters.Close();
+        _ = _ended.CancelAsync();
+        return wasRunning;
+    }
+}

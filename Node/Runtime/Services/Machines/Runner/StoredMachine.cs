@@ -1,0 +1,156 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
+using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
+using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Services.Machines.Runner;
+
+/// <summary>
+/// The part of a group's snapshot that belongs to a machine of the application. It precedes the state of the queue machine: "WWM1", the
+/// clock, the name after its length, and two sections. With "WWM2", the former name follows the name in the same way. The first section is
+/// what the machine has saved, and is empty before its first snapshot. The second has the entries after that; see <see cref="MachineHistory"/>.
+/// </summary>
+/// <param name="Names">The names of the machine.</param>
+/// <param name="Clock">The latest time of its entries.</param>
+/// <param name="Bytes">The snapshot. Its reader must dispose of it.</param>
+/// <param name="SavedAt">The start of the first section.</param>
+/// <param name="EntriesAt">The start of the second one.</param>
+/// <param name="PartBytes">The size of the whole part.</param>
+internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStoredBytes Bytes, long SavedAt, long EntriesAt, long PartBytes)
+{
+    private const int HeadBytes = 13;
+    private const int EntryHeadBytes = 20;
+
+    /// <summary>
+    /// The size of the section with the machine's saved state, without its end marker; 0 if the machine has not saved its state yet.
+    /// </summary>
+    public long SavedBytes => EntriesAt - SavedAt - sizeof(int);
+
+    private static ReadOnlySpan<byte> Magic => "WWM1"u8;
+
+    private static ReadOnlySpan<byte> RenamedMagic => "WWM2"u8;
+
+    /// <summary>Splits a snapshot. Returns null if it has no machine.</summary>
+    /// <param name="snapshot">Disposed of when both parts are.</param>
+    /// <param name="rest">The state of the queue machine.</param>
+    /// <exception cref="InvalidDataException">The part is damaged.</exception>
+    public static StoredMachine? Cut(IStoredBytes snapshot, out IStoredBytes rest)
+    {
+        Span<byte> head = stackalloc byte[(int)Math.Min(snapshot.Length, HeadBytes + (2 * MachineLimits.NameBytesMax) + 1)];
+        rest = snapshot;
+        // The magic number is read without its checksum. If the snapshot has no machine, damage in that chunk may affect only payloads,
+        // without which the queue machine can still load.
+        if (
+            head.Length < HeadBytes
+            || !snapshot.TryReadUnverified(0, head[..Magic.Length])
+            || !(head.StartsWith(Magic) || head.StartsWith(RenamedMagic))
+        )
+        {
+            return null;
+        }
+
+        try
+        {
+            snapshot.Read(0, head);
+            var savedAt = HeadBytes - 1;
+            var names = new MachineNames(ReadName(head, ref savedAt), head.StartsWith(Magic) ? null : ReadName(head, ref savedAt));
+            var entriesAt = ChunkReader.Skip(snapshot, savedAt);
+            var end = ChunkReader.Skip(snapshot, entriesAt);
+            Invariant.Check(savedAt < entriesAt && entriesAt < end && end <= snapshot.Length);
+            var shared = new SharedStoredBytes(snapshot);
+            rest = new StoredTail(shared.Share(), end);
+            var clock = BinaryPrimitives.ReadUInt64LittleEndian(head[Magic.Length..]);
+            return new(names, clock, shared, savedAt, entriesAt, end);
+        }
+        catch (IOException failure)
+        {
+            throw new InvalidDataException(failure.Message, failure);
+        }
+    }
+
+    public static void WriteHead(IBufferWriter<byte> output, MachineNames names, ulong clock)
+    {
+        output.Write(names.Former is null ? Magic : RenamedMagic);
+        BinaryPrimitives.WriteUInt64LittleEndian(output.GetSpan(sizeof(ulong)), clock);
+        output.Advance(sizeof(ulong));
+        foreach (var name in new[] { names.Current, names.Former }.OfType<string>())
+        {
+            output.Write<byte>([(byte)name.Length, .. Encoding.ASCII.GetBytes(name)]);
+        }
+    }
+
+    /// <summary>Writes both sections without the machine's code, and returns their size.</summary>
+    /// <param name="output">Receives them.</param>
+    /// <param name="stored">The last snapshot; null if there is none.</param>
+    /// <param name="later">The entries after it.</param>
+    public static long WriteUnapplied(IBufferWriter<byte> output, StoredMachine? stored, IEnumerable<(LogIndex, ulong, byte[])> later)
+    {
+        using var section = new ChunkWriter(output);
+        using var saved = stored?.OpenSaved();
+        saved?.CopyTo(section);
+        section.End();
+        return section.Length + WriteEntries(output, (stored?.ReadEntries() ?? []).Concat(later));
+    }
+
+    /// <summary>Writes the section with the entries that follow the saved state, and returns its size.</summary>
+    public static long WriteEntries(IBufferWriter<byte> output, IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> entries)
+    {
+        using var section = new ChunkWriter(output);
+        using var writer = new BinaryWriter(section);
+        foreach (var (index, time, entry) in entries)
+        {
+            writer.Write(index.Value);
+            writer.Write(time);
+            writer.Write(entry.Length);
+            writer.Write(entry);
+        }
+
+        section.End();
+        return section.Length;
+    }
+
+    /// <summary>Gives the saved state, if there is one, to a new core.</summary>
+    /// <exception cref="MachineStoppedException">Its build cannot load it.</exception>
+    public void LoadInto(MachineCore core)
+    {
+        if (SavedBytes > 0)
+        {
+            using var saved = OpenSaved();
+            core.Restore(saved);
+        }
+    }
+
+    /// <summary>Opens what the machine has saved.</summary>
+    public ChunkReader OpenSaved() => new(Bytes, SavedAt);
+
+    /// <exception cref="IOException">They are truncated or damaged.</exception>
+    public IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> ReadEntries()
+    {
+        using var section = new ChunkReader(Bytes, EntriesAt);
+        for (var head = new byte[EntryHeadBytes]; section.Read(head) == head.Length; )
+        {
+            var entry = new byte[Math.Min(BinaryPrimitives.ReadUInt32LittleEndian(head.AsSpan(16)), Consensus.Limits.CommandBytesMax)];
+            section.ReadExactly(entry);
+            yield return (
+                new(BinaryPrimitives.ReadUInt64LittleEndian(head)),
+                BinaryPrimitives.ReadUInt64LittleEndian(head.AsSpan(8)),
+                entry
+            );
+        }
+    }
+
+    private static string ReadName(ReadOnlySpan<byte> head, ref int at)
+    {
+        if (at >= head.Length || head[at] >= head.Length - at)
+        {
+            throw new InvalidDataException("the snapshot of a machine is truncated");
+        }
+
+        var name = head.Slice(at + 1, head[at]);
+        at += 1 + name.Length;
+        return Encoding.UTF8.GetString(name);
+    }
+}

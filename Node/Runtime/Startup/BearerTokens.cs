@@ -1,0 +1,43 @@
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Sessions;
+using Wetware.Host.Startup;
+
+namespace Wetware.Host;
+
+/// <summary>Checks the tokens of <c>ww auth token</c> against the admission and the policy of a cluster. Safe for concurrent use.</summary>
+public sealed class BearerTokens
+{
+    private readonly NodeSupervisor _node;
+
+    internal BearerTokens(NodeSupervisor node) => _node = node;
+
+    /// <summary>Returns the account of a request if it has a right, such as <c>queues.write=orders</c>.</summary>
+    /// <param name="authorization">The header <c>Authorization</c>.</param>
+    /// <param name="service">The service of the right.</param>
+    /// <param name="action">Its action; empty for a service without actions.</param>
+    /// <param name="name">Its name.</param>
+    /// <exception cref="WetwareException">The token is <c>Invalid</c>, or the account is <c>Denied</c>.</exception>
+    public async Task<TokenAccount> AuthorizeAsync(string authorization, string service, string action, string name)
+    {
+        var run = await _node.WhenRunningAsync().ConfigureAwait(false);
+        var token = LoginToken.Read(authorization, run.Options.Namespace, run.Options.Time);
+        var rights = await run.Services.AdmitAsync(token.Account, token.Certificate).ConfigureAwait(false);
+        Invariant.Check(rights.Account == token.Account);
+        rights.Require(service, action, name);
+        return new TokenAccount(token.Account, token.Certificate, rights.Describe(service));
+    }
+
+    /// <summary>Does work in a session of an account on this node, within both its grants and this node's current policy.</summary>
+    /// <param name="account">An account that a node of the cluster has authorized, now or earlier. The caller vouches for that.</param>
+    /// <param name="work">The work. The session and its programs end with it.</param>
+    /// <exception cref="WetwareException">The account is <c>Denied</c>.</exception>
+    public async Task<T> ImpersonateAsync<T>(TokenAccount account, Func<WetwareSession, Task<T>> work)
+    {
+        ArgumentNullException.ThrowIfNull(account);
+        ArgumentNullException.ThrowIfNull(work);
+        var services = (await _node.WhenRunningAsync().ConfigureAwait(false)).Services;
+        using var session = (await services.LogInAsync(account.Peer, account.Certificate, account.Grants).ConfigureAwait(false)).Session;
+        return await work(new WetwareSession(session)).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,96 @@
+using Wetware.Client.Identity;
+using Wetware.Client.Net;
+using Wetware.Core;
+using Wetware.Core.Identity;
+using Wetware.Host.Access;
+using Wetware.Host.Platform;
+using Wetware.Host.Platform.Net;
+using Wetware.Host.Platform.Storage;
+
+namespace Wetware.Host.Startup.Layers;
+
+/// <summary>Who this node is, whom it admits, and its connections to peers.</summary>
+internal sealed class AccessLayer
+{
+    public AccessLayer(NodeEnvironment env)
+    {
+        var options = env.Options;
+        CloseFolder(env);
+        var identity = options.IdentityFile ?? env.Folder.IdentityFile;
+        HasNewKey = !File.Exists(identity);
+        Key = env.Own(IdentityFile.LoadOrCreate(identity, options.KeyType, options.Crypto));
+        History = FolderHistory.Open(env.Folder);
+        Guard = new(options, env.Folder, History, Key, env.Logger);
+        Certificate = new(identity, Key, options.Namespace, env.Time, env.Logger);
+        Admission = new(Key.Peer, options, env.Time);
+        foreach (var statement in env.Folder.LoadRevocations())
+        {
+            Admission.Authorities.Accept(statement);
+        }
+
+        PeerMemory = new(options.Budget);
+        Security = env.Own(Dialer.NewSecurity(Key, options.Namespace, options.Insecure, Admission));
+        Dialer = new(Key, options.Namespace, Security, options.DialTimeout)
+        {
+            IsPeer = true,
+            Network = env.Network.Links,
+            NewQuota = PeerMemory.NewLink,
+            Gate = new(options.Release),
+        };
+        Pool = env.Own(new PeerPool(Dialer, env.Time, env.Logger) { Network = env.Network });
+        Policy = new(options, env.Folder, Admission.Rules, env.Logger);
+        WarnOfExposure(env);
+    }
+
+    public PeerKey Key { get; }
+
+    public PeerId Peer => Key.Peer;
+
+    /// <summary>Whether this start has created the key, so that no other process can have it.</summary>
+    public bool HasNewKey { get; }
+
+    public FolderHistory History { get; }
+
+    public SecurityGuard Guard { get; }
+
+    public CertificateWatch Certificate { get; }
+
+    public ClusterAdmission Admission { get; }
+
+    public PolicyWatch Policy { get; }
+
+    public PeerMemory PeerMemory { get; }
+
+    public IConnectionSecurity Security { get; }
+
+    public Dialer Dialer { get; }
+
+    public PeerPool Pool { get; }
+
+    /// <summary>Takes the access to the data folder away from other users.</summary>
+    private static void CloseFolder(NodeEnvironment env)
+    {
+        var (count, failure) = env.Folder.Close();
+        if (failure is not null)
+        {
+            Log.FolderStaysOpen(env.Logger, env.Folder.FullPath, failure);
+        }
+        else if (count > 0)
+        {
+            Log.FolderClosed(env.Logger, env.Folder.FullPath, count);
+        }
+    }
+
+    private static void WarnOfExposure(NodeEnvironment env)
+    {
+        if (env.Options.Insecure)
+        {
+            Log.PlainText(env.Logger);
+        }
+
+        if (Exposure.Find(env.Options) is { } address)
+        {
+            Access.Log.Open(env.Logger, address);
+        }
+    }
+}

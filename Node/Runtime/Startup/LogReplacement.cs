@@ -1,0 +1,174 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Core.Multiformats;
+using Wetware.Core.Threading;
+using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Control.Digests;
+using Wetware.Host.Platform.Net;
+using Wetware.Host.Platform.Storage;
+using Wetware.Host.Startup.Layers;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+
+namespace Wetware.Host.Startup;
+
+/// <summary>
+/// Replaces a log that is so damaged that the node cannot start, or whose state differs from that of the majority. If all groups work
+/// without this node, the others have all committed entries.
+/// Then the log is set aside, and the node joins as a new member, which has made no promises.
+/// </summary>
+/// <param name="options">The options of the node.</param>
+/// <param name="folder">Its data folder.</param>
+/// <param name="self">This node.</param>
+/// <param name="membership">Knows the addresses of other nodes.</param>
+/// <param name="pool">The connections to them.</param>
+/// <param name="logger">The log.</param>
+internal sealed class LogReplacement(
+    RuntimeOptions options,
+    DataFolder folder,
+    PeerId self,
+    MembershipLayer membership,
+    PeerPool pool,
+    ILogger logger
+)
+{
+    /// <summary>Damaged logs in a folder. With more, the disk is failing, and copies would only fill it.</summary>
+    private const int KeptMax = 3;
+    private const int AskedMax = 16;
+
+    /// <summary>How long a node has for the list of groups. It waits for the members that do not answer, such as this one.</summary>
+    private static readonly TimeSpan s_listing = TimeSpan.FromSeconds(15);
+
+    private GroupId[] _needed = [];
+
+    /// <summary>Names a replica that has diverged.</summary>
+    public DivergenceMarker Marker { get; } = new(folder, logger);
+
+    /// <summary>Whether another log can be set aside.</summary>
+    public bool HasRoom => folder.DamagedLogs.Length < KeptMax;
+
+    /// <summary>Starts the consensus, with a new log if necessary.</summary>
+    /// <exception cref="StorageException">The log is damaged, and may be the only copy. It stays in its place.</exception>
+    public async Task<ConsensusLayer> StartAsync(Func<Task<ConsensusLayer>> start, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (Marker.Read() is not { } diverged)
+            {
+                return await start().ConfigureAwait(false);
+            }
+
+            var what = $"the replica of group {diverged} differs from the majority";
+            if (!HasRoom || !await DoOthersWorkAsync(what, cancellationToken).ConfigureAwait(false))
+            {
+                // The cluster may need the vote and the log of this node, which are sound.
+                var kept = await start().ConfigureAwait(false);
+                kept.Loop.Find(diverged)?.Mismatch = new(
+                    DigestState.Diverged,
+                    new(ConditionKind.DigestMismatch, new(diverged), $"digest mismatch: {what}, so it serves no data until it is repaired")
+                    {
+                        Severity = ConditionSeverity.Critical,
+                        Replica = kept.Self.Node,
+                    }
+                );
+                return kept;
+            }
+        }
+        catch (Exception failure) when (ConsensusStore.DamageIn(failure) is { } damage)
+        {
+            var what = $"log {folder.LogFolder}: {damage.Message}";
+            if (!HasRoom)
+            {
+                throw new StorageException(
+                    $"{what}; {KeptMax} logs were damaged before: replace the disk, or move the folders log.damaged-* away",
+                    failure
+                );
+            }
+
+            if (!await DoOthersWorkAsync(what, cancellationToken).ConfigureAwait(false))
+            {
+                var advice =
+                    _needed.Length == 0
+                        ? QuorumAdvice.LostLog
+                        : $"keep the folder: group {_needed[0]} has no majority without this node. Start its other voters "
+                            + "('ww group ls'), and then this node. If they are lost, use 'ww recover --with'";
+                throw new StorageException($"{what}; {advice}", failure);
+            }
+        }
+
+        Log.LogSetAside(logger, folder.SetLogAside(pool.Time.GetUtcNow()));
+        var consensus = await start().ConfigureAwait(false);
+        Invariant.Check(consensus.IsFresh);
+        return consensus;
+    }
+
+    private async Task<bool> DoOthersWorkAsync(string damage, CancellationToken cancellationToken)
+    {
+        if (!membership.Known.Any() && options.Discover.Count == 0)
+        {
+            return false;
+        }
+
+        Log.LogDamaged(logger, damage, options.JoinTimeout.TotalSeconds);
+
+        // A leader without a majority steps down within two election timeouts, and its followers notice that within two more.
+        var retry = new Retry(options.RaftTick * options.ElectionTicks * 4, options.Clock ?? pool.Time)
+        {
+            Timeout = options.JoinTimeout,
+            HasJitter = false,
+        };
+        var before = 0UL;
+        do
+        {
+            var (term, node) = await FindLedTermAsync(cancellationToken).ConfigureAwait(false);
+            if (term != 0 && term == before && await IsSpareAsync(node, cancellationToken).ConfigureAwait(false))
+            {
+                return true;
+            }
+
+            before = term;
+            await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
+        } while (!retry.HasExpired);
+
+        return false;
+    }
+
+    /// <summary>Asks a node whether each placement group of this one has a majority of other voters that are up.</summary>
+    private async Task<bool> IsSpareAsync(Multiaddr node, CancellationToken cancellationToken)
+    {
+        using var limit = cancellationToken.WithTimeout(s_listing, pool.Time);
+        try
+        {
+            var groups = await pool.AskAsync(node, remote => new WetwareSession(remote.Session).Groups.ListAsync(limit.Token), limit.Token)
+                .ConfigureAwait(false);
+            _needed = [.. groups.Skip(1).Where(IsNeededBy).Select(static group => group.Id)];
+            return _needed.Length == 0;
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    private bool IsNeededBy(GroupInfo group) =>
+        group.Voters.Union(group.Wanted).Any(voter => MemberInfo.IsOf(voter, self))
+        && group.Voters.Except(group.Down).Count() <= group.Voters.Length / 2;
+
+    /// <summary>The term in which another node has a leader and is up to date; zero if there is no such node.</summary>
+    private async Task<(ulong Term, Multiaddr Node)> FindLedTermAsync(CancellationToken cancellationToken)
+    {
+        using var limit = cancellationToken.WithTimeout(options.DialTimeout, pool.Time);
+        var asked = membership.Known.Distinct().Shuffle().Take(AskedMax).Select(address => AskAsync(address, limit.Token));
+        return (await Task.WhenAll(asked).ConfigureAwait(false)).DefaultIfEmpty().MaxBy(static found => found.Term);
+    }
+
+    private async Task<(ulong Term, Multiaddr Node)> AskAsync(Multiaddr address, CancellationToken limit)
+    {
+        var groups = await PeerStatus.AskAsync(pool, address, limit).ConfigureAwait(false);
+        return (groups is [{ IsReady: true } status, ..] && !MemberInfo.IsOf(status.Leader, self) ? status.Term.Value : 0, address);
+    }
+}
