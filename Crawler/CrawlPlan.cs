@@ -54,7 +54,7 @@ internal sealed record CrawlPlan(
     public string CookieJar { get; init; } = "";
 
     /// <summary>Whether all nodes know how to wait for a host that is down, and how to skip a URL that is done.</summary>
-    public bool HandlesOutages => Request.Level >= Protocol.ClusterLevel.Fourth;
+    public bool HandlesOutages => Request.Level >= Protocol.FeatureLevel.CrawlOutages;
 
     /// <summary>Whether a visit has failed for a reason that may be temporary, and that the crawl does not accept.</summary>
     public bool MayPass(Visit visit) => RetryPolicy.MayPass(visit) && !Accepts(visit);

@@ -308,7 +308,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             _messages.SetGroup(slot, added.Group);
         }
 
-        if (added is { IsDated: true, Delay: > 0 } && owner.Level >= Protocol.ClusterLevel.Fifth)
+        if (added is { IsDated: true, Delay: > 0 } && owner.Level >= Protocol.FeatureLevel.Dates)
         {
             _messages.SetTries(slot, DeliveryCount.Dated);
         }

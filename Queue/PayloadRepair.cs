@@ -128,7 +128,7 @@ public sealed class PayloadRepair
     public bool TryMarkLost(DamagedPayload damaged)
     {
         if (
-            _state.Level == ClusterLevel.First
+            _state.Level < FeatureLevel.DamageTolerance
             || Find(damaged) is not { } owner
             || damaged.IsNeededByCommands
             || owner.Inspect(out var remains) != PayloadHealth.Damaged
@@ -167,7 +167,7 @@ public sealed class PayloadRepair
     /// <returns>False for a reserved key, whose value the cluster needs, and at cluster level 1.</returns>
     internal bool TryCondemn(byte[] key)
     {
-        if (_state.Level == ClusterLevel.First || key.AsSpan().StartsWith(QueueLimits.ReservedNames))
+        if (_state.Level < FeatureLevel.DamageTolerance || key.AsSpan().StartsWith(QueueLimits.ReservedNames))
         {
             return false;
         }

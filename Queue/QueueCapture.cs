@@ -25,7 +25,7 @@ public sealed class QueueCapture
         state.CheckTotals();
         (_applied, _digest, _state, _sessions) = (applied, digest, state, sessions);
         (_frozen, _frozenSessions) = (FrozenState.Of(state), sessions.Freeze());
-        _frozen.Payloads.AllowsLost = state.Level > Protocol.ClusterLevel.First;
+        _frozen.Payloads.AllowsLost = state.Level >= Protocol.FeatureLevel.DamageTolerance;
     }
 
     /// <summary>Writes the state as a snapshot. Must not be called after <see cref="Release"/>.</summary>

@@ -84,10 +84,10 @@ internal sealed class QueueState : IDisposable
     public int Level { get; set; } = ClusterLevel.First;
 
     /// <summary>Whether commands do their work in bounded steps, so that some can be overdue.</summary>
-    public bool IsBounded => Level >= ClusterLevel.Second;
+    public bool IsBounded => Level >= FeatureLevel.BoundedCommands;
 
     /// <summary>Whether transactions can have runs and ranges, and new messages get a CRC-32C as their hash.</summary>
-    public bool HasRuns => Level >= ClusterLevel.Eighth;
+    public bool HasRuns => Level >= FeatureLevel.Runs;
 
     /// <summary>The items of due work and of purges that this replica has done. Not replicated.</summary>
     public long Work { get; set; }
@@ -256,7 +256,7 @@ internal sealed class QueueState : IDisposable
     /// Below cluster level 5, it is always null. The watch could continue on an older node that sends changes, and would have missed some.
     /// </remarks>
     public bool? IsQueued(ReadOnlySpan<byte> prefix, ulong token, int ahead) =>
-        ahead is > 0 and <= QueueLimits.TicketsAheadMax && Level >= Protocol.ClusterLevel.Fifth && prefix.StartsWith("locks/"u8)
+        ahead is > 0 and <= QueueLimits.TicketsAheadMax && Level >= Protocol.FeatureLevel.TicketWatches && prefix.StartsWith("locks/"u8)
             ? Keys.Tickets.TokenAt(prefix, ahead) < token
             : null;
 }

@@ -23,7 +23,7 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     public bool AreUsed => _areUsed;
 
     /// <summary>Whether cookies can be stored per domain. Nodes at cluster level 1 look only for the cookies of a host.</summary>
-    private bool HasDomains => plan.Request.Level >= Protocol.ClusterLevel.Second;
+    private bool HasDomains => plan.Request.Level >= Protocol.FeatureLevel.CrawlOptions;
 
     /// <summary>Checks whether the crawl has any cookie. Call it once for each batch of leases, before their requests.</summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>

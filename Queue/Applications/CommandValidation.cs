@@ -30,7 +30,7 @@ internal static class CommandValidation
         ReadOnlySpan<byte> request,
         IBufferWriter<byte> entry,
         Verdicts? older = null,
-        int level = ClusterLevel.Fourth
+        int level = FeatureLevel.MachineChecksums
     )
     {
         var header = MachineRequest.Read(request);
@@ -56,8 +56,8 @@ internal static class CommandValidation
                 needed = Math.Max(needed, older.Version + 1);
             }
 
-            tag = level >= ClusterLevel.Seventh ? tag : tag with { Alias = UInt128.Zero };
-            tag = tag with { RejectsBadEffects = level >= ClusterLevel.Eighth };
+            tag = level >= FeatureLevel.IdempotencyAliases ? tag : tag with { Alias = UInt128.Zero };
+            tag = tag with { RejectsBadEffects = level >= FeatureLevel.RejectedEffects };
             (tag with { Needed = needed, KeySeconds = keySeconds, IsValidated = validator is not null }).Write(entry, command);
         }
     }

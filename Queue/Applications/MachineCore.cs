@@ -162,9 +162,9 @@ public sealed class MachineCore
 
         _sessions.Expire(Clock);
         _keys.Expire(Clock);
-        if (_onRefusal == RefusalPolicy.StopMachine && ShowsEighthLevel(entry))
+        if (_onRefusal == RefusalPolicy.StopMachine && EnablesRejectedEffects(entry))
         {
-            EnterEighthLevel();
+            EnableRejectedEffects();
         }
 
         try
@@ -296,7 +296,7 @@ public sealed class MachineCore
     internal static MachineStoppedException CannotLoad(MachineRegistration registration, string why, Exception? inner = null) =>
         new($"machine '{registration.Name}' cannot load its snapshot: {why}", inner) { Kind = ConditionKind.MachineSnapshotInvalid };
 
-    private static bool ShowsEighthLevel(ReadOnlySpan<byte> entry)
+    private static bool EnablesRejectedEffects(ReadOnlySpan<byte> entry)
     {
         if (!MachineRequest.IsIn(entry))
         {
@@ -307,14 +307,15 @@ public sealed class MachineCore
         var body = entry[MachineRequest.Bytes..];
         return request.Kind switch
         {
-            MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Checkpoint => request.Level() >= ClusterLevel.Eighth,
+            MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Checkpoint => request.Level()
+                >= FeatureLevel.RejectedEffects,
             MachineRequestKind.Admitted => CommandTag.TryRead(request.Kind, ref body, out var tag, out _) && tag.RejectsBadEffects,
             _ => false,
         };
     }
 
     /// <summary>Turns on the rules of cluster level 8, for good.</summary>
-    private void EnterEighthLevel()
+    private void EnableRejectedEffects()
     {
         _onRefusal = RefusalPolicy.EndCall;
         _effects.TakesOptions = true;
@@ -342,7 +343,7 @@ public sealed class MachineCore
         var format = input.ReadByte();
         if (format == SkipPrefix)
         {
-            EnterEighthLevel();
+            EnableRejectedEffects();
             format = input.ReadByte();
         }
 
@@ -395,7 +396,7 @@ public sealed class MachineCore
     {
         if (
             request.Kind == MachineRequestKind.Admitted
-            || (request.Kind == MachineRequestKind.Switch && request.Level() >= ClusterLevel.Fourth)
+            || (request.Kind == MachineRequestKind.Switch && request.Level() >= FeatureLevel.MachineChecksums)
         )
         {
             _ = StartComparison();

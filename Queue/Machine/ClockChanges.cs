@@ -17,7 +17,7 @@ namespace Wetware.Queue.Machine;
 internal static class ClockChanges
 {
     public static bool IsAllowed(QueueState state, scoped in CommandReader command) =>
-        command is { Kind: CommandKind.SetDate, Account: 0 } && state.Level >= ClusterLevel.Fifth;
+        command is { Kind: CommandKind.SetDate, Account: 0 } && state.Level >= FeatureLevel.Dates;
 
     /// <summary>Executes a command that sets the date. It runs before the command's time fires any timer.</summary>
     public static void SetDate(QueueState state, ulong time, scoped in CommandReader command)

@@ -144,13 +144,13 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
             case CommandKind.Purge:
                 Purge(command.PurgeQueue, command.PurgeBelow);
                 break;
-            case CommandKind.Discard when state.Level > ClusterLevel.First:
+            case CommandKind.Discard when state.Level >= FeatureLevel.DamageTolerance:
                 Discard(command.DiscardQueue, command.DiscardOffset);
                 break;
-            case CommandKind.UpdateQueue when state.Level > ClusterLevel.First:
+            case CommandKind.UpdateQueue when state.Level >= FeatureLevel.QueueUpdates:
                 reply.Status(UpdateQueue(command.Raw), 0, state.Clock);
                 break;
-            case CommandKind.Redrive when state.Level > ClusterLevel.First:
+            case CommandKind.Redrive when state.Level >= FeatureLevel.DeadLetterRecords:
                 new RedriveHandler(state, reply).Execute(command.Raw);
                 break;
             case CommandKind.DeleteQueue:

@@ -86,7 +86,7 @@ internal readonly ref struct CommandReader
     public static CommandReader Read(MessageReader message, int level)
     {
         var raw = message.GetRoot<Wire.Command.Reader>();
-        return raw.Which == Wire.Command.Which.Idempotent && level >= Protocol.ClusterLevel.Fifth
+        return raw.Which == Wire.Command.Which.Idempotent && level >= Protocol.FeatureLevel.IdempotencyKeys
             ? Read(raw.Idempotent.Command) with
             {
                 Session = raw.Session,

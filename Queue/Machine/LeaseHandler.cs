@@ -40,7 +40,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var bytes = 0;
         TimerProcessor.CatchUp(state, queue, (int)command.LeaseCount);
         var (visible, skipped) = (Retention.FirstVisible(state, queue), 0);
-        var sharing = state.Level > ClusterLevel.First && queue.Lanes is null ? command.LeaseSharing : LeaseSharing.Unknown;
+        var sharing = state.Level >= FeatureLevel.PoisonIsolation && queue.Lanes is null ? command.LeaseSharing : LeaseSharing.Unknown;
         var (mark, isAlone) = (sharing == LeaseSharing.Unknown ? LeaseMark.None : LeaseMark.Shared, false);
         while (
             count < command.LeaseCount
@@ -83,7 +83,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             state.Lifecycle.MarkOnly(_leased[0]);
         }
 
-        var isBare = command.Session != 0 && state.Level > ClusterLevel.First;
+        var isBare = command.Session != 0 && state.Level >= FeatureLevel.BareLeaseReplies;
         _pending = isBare ? count : 0;
         Write(count, isBare);
     }
@@ -103,7 +103,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     /// <summary>Repeats the reply that a session has kept, with the payloads of the messages that still exist.</summary>
     public void Repeat(QueueId id, ReadOnlySpan<byte> kept)
     {
-        var first = state.Level > ClusterLevel.First ? QueueCodec.DecodeReply(kept.ToArray()) : null;
+        var first = state.Level >= FeatureLevel.BareLeaseReplies ? QueueCodec.DecodeReply(kept.ToArray()) : null;
         if (first is null || !first.Messages.Any(static message => message.IsLeftOut) || state.Queues.Find(id) is not { } queue)
         {
             reply.Repeat(kept);
@@ -138,7 +138,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             var content = default(Content);
             var isWanted = length <= (isBare ? 0 : QueueLimits.InlineBytesMax);
             var isInline = isWanted && TryRead(slot, out content);
-            if (isWanted && !isInline && state.Level == ClusterLevel.First)
+            if (isWanted && !isInline && state.Level < FeatureLevel.DamageTolerance)
             {
                 reply.MarkIncomplete();
             }
@@ -166,7 +166,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var health = state.Payloads.Inspect(message, state.Messages.QueueOf(slot), state.Messages.OffsetOf(slot), out var stored);
         content =
             health == PayloadHealth.Sound ? Content.Split(stored, message.Payload.HasHeaders)
-            : state.Level == ClusterLevel.First ? Content.Blank(stored, message.Payload.HasHeaders)
+            : state.Level < FeatureLevel.DamageTolerance ? Content.Blank(stored, message.Payload.HasHeaders)
             : default;
         return health == PayloadHealth.Sound;
     }

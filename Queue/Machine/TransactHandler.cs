@@ -60,7 +60,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 reply.Outcome(i, outcome, offset);
             }
 
-            if (_hasKeys || (operation.IsTied && state.Level >= ClusterLevel.Fifth))
+            if (_hasKeys || (operation.IsTied && state.Level >= FeatureLevel.TiedQueues))
             {
                 state.Queues.Find(operation.Queue)?.IsUsedWithKeys = true;
             }
@@ -168,7 +168,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: true),
             OperationKind.Expect or OperationKind.Put or OperationKind.Delete => CheckKey(operation),
             OperationKind.Pace => CheckPace(operation),
-            OperationKind.ExpectOffset when state.Level > ClusterLevel.First => CheckOffset(operation),
+            OperationKind.ExpectOffset when state.Level >= FeatureLevel.ExpectedOffsets => CheckOffset(operation),
             _ => QueueStatus.Malformed,
         };
 
@@ -200,7 +200,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     /// then fails, so one transaction decides whether the name is free.
     /// </summary>
     private bool IsNameTaken(ReadOnlySpan<byte> key) =>
-        state.Level >= ClusterLevel.Seventh
+        state.Level >= FeatureLevel.IdempotencyInAllGroups
         && key.StartsWith(QueueLimits.HomeKeys)
         && state.Queues.Find(key[QueueLimits.HomeKeys.Length..]) is not null;
 

@@ -252,7 +252,7 @@ internal sealed class Transaction(QueueState state)
     /// <summary>Counts a new message towards the limit of its queue. A key counts once in a transaction.</summary>
     private bool TryCount(LiveQueue queue, bool hasKey)
     {
-        if (queue.Options.AcceptedMax == 0 || state.Level < ClusterLevel.Fifth || !queue.IsOfClients)
+        if (queue.Options.AcceptedMax == 0 || state.Level < FeatureLevel.WholeTransactions || !queue.IsOfClients)
         {
             return true;
         }

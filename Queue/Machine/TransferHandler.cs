@@ -97,7 +97,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
                 return Delete(queue, QueuePhase.Leaving, QueueLimits.PurgeCountMax);
             case TransferStep.Discard:
                 // In this step, From holds a revision of keys, which this group must not fall behind.
-                if (state.Level > Protocol.ClusterLevel.First && wire.From > state.Keys.Revision)
+                if (state.Level >= Protocol.FeatureLevel.RevisionGaps && wire.From > state.Keys.Revision)
                 {
                     Require(wire.From < long.MaxValue);
                     state.Keys.EndChange();

@@ -12,7 +12,7 @@ internal static class RecoveryMarks
         foreach (var queue in state.Queues.All)
         {
             // A copy that a split is still filling has had no client.
-            if (state.Level >= Protocol.ClusterLevel.Fifth && queue.Phase != QueuePhase.Arriving)
+            if (state.Level >= Protocol.FeatureLevel.GroupRecovery && queue.Phase != QueuePhase.Arriving)
             {
                 queue.Recovery = new(queue.Recovery.Count + 1, queue.Accepted);
                 state.Dirty.Add(queue);

@@ -43,7 +43,7 @@ internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int
         _first = ulong.MaxValue;
         _least = 0;
         var room = Limits.SlotsMax - state.Messages.Count;
-        if (state.Level < ClusterLevel.Eighth)
+        if (state.Level < FeatureLevel.SharedSnapshotParts)
         {
             Load(queue, fields, fields.Count(room, HasPayloadsFirst ? SavedMessageFormat.BytesMin : OldMessageBytesMin));
         }

@@ -23,7 +23,7 @@ internal sealed class IndexWriter(FrozenState state, uint[] chunks)
     /// <summary>Bytes of the parts.</summary>
     public long PartBytes { get; private set; }
 
-    private bool HasRanges => state.Level >= ClusterLevel.Eighth;
+    private bool HasRanges => state.Level >= FeatureLevel.SharedSnapshotParts;
 
     /// <summary>
     /// Appends the message index of a large state as separate files (parts). It reuses the parts of unchanged ranges, and writes new ones

@@ -19,7 +19,7 @@ internal sealed class PayloadLoader(QueueState state)
     /// <summary>Reads the lengths of the whole chunks, and from level 8 on their labels and the length of the parts of the index.</summary>
     public void LoadChunks(SnapshotReader reader)
     {
-        var hasLabels = state.Level >= Protocol.ClusterLevel.Eighth;
+        var hasLabels = state.Level >= Protocol.FeatureLevel.SharedSnapshotParts;
         var bytesMax = Math.Max(Limits.PayloadChunkBytes, PayloadRecord.Bytes(QueueLimits.StoredBytesMax));
         for (var left = reader.Count(Limits.PayloadChunksMax, sizeof(uint)); left > 0; left--)
         {

@@ -44,10 +44,10 @@ internal static class QueueSnapshot
     public static void Save(LogIndex applied, FrozenState state, FrozenSessions sessions, ulong digest, IBufferWriter<byte> output)
     {
         var writer = new SnapshotWriter(output);
-        var hasLevel = state.Level > ClusterLevel.First;
+        var hasLevel = state.Level >= FeatureLevel.StoredLevel;
         ReadOnlySpan<byte> magic = [.. "WWQ"u8, (byte)('0' + (hasLevel ? FormatWithLevel : Format))];
         writer.Unchecked(magic);
-        var hasLabels = state.Level >= ClusterLevel.Eighth;
+        var hasLabels = state.Level >= FeatureLevel.SharedSnapshotParts;
         var appended = new List<(uint Name, int Bytes)>();
         var chunks = state.Payloads.WriteChunks(output as IPartWriter, appended, hasLabels);
         var index = new IndexWriter(state, chunks);
@@ -77,7 +77,7 @@ internal static class QueueSnapshot
         }
 
         writer.UInt64(state.Clock);
-        if (state.Level >= ClusterLevel.Fifth)
+        if (state.Level >= FeatureLevel.Dates)
         {
             writer.UInt64(state.Dates.Offset);
             writer.UInt64(state.Dates.Gap);
@@ -165,14 +165,14 @@ internal static class QueueSnapshot
         }
 
         LaneSnapshot.Save(ref writer, queue.Lanes);
-        if (state.Level > ClusterLevel.First)
+        if (state.Level >= FeatureLevel.LaneProgress)
         {
             LaneSnapshot.Save(ref writer, queue.LaneProgress);
             writer.UInt64(queue.Opened);
         }
 
         index.Write(ref writer, queue.Number, queue.Live);
-        if (state.Level > ClusterLevel.First)
+        if (state.Level >= FeatureLevel.DeadLetterRecords)
         {
             DeadLetterSnapshot.Save(ref writer, queue.Letters);
         }

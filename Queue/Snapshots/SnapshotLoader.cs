@@ -45,7 +45,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         {
             state.Level = (int)_reader.UInt32();
             SnapshotReader.Require(
-                state.Level > ClusterLevel.First && state.Level <= ClusterLevel.Max,
+                state.Level >= FeatureLevel.StoredLevel && state.Level <= ClusterLevel.Max,
                 $"the snapshot has cluster level {state.Level}, and this release supports levels {ClusterLevel.Min} to {ClusterLevel.Max}"
             );
         }
@@ -58,7 +58,7 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         var clock = _reader.UInt64();
         SnapshotReader.Require(clock <= QueueLimits.TimeMillisecondsMax, "the snapshot's clock is out of range");
         state.SetClock(clock);
-        if (state.Level >= ClusterLevel.Fifth)
+        if (state.Level >= FeatureLevel.Dates)
         {
             var dates = state.Dates = new(_reader.UInt64(), _reader.UInt64(), _reader.UInt64(), _reader.UInt64(), _reader.UInt64());
             SnapshotReader.Require(

@@ -177,8 +177,8 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             )
             : request with
             {
-                Level = level >= Protocol.ClusterLevel.Second ? level : 0,
-                PageRequisites = request.PageRequisites && level >= Protocol.ClusterLevel.Fifth,
+                Level = level >= Protocol.FeatureLevel.CrawlOptions ? level : 0,
+                PageRequisites = request.PageRequisites && level >= Protocol.FeatureLevel.PageRequisites,
             };
     }
 

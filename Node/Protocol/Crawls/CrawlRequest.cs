@@ -123,17 +123,17 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
 
     /// <summary>The option of the request that needs the highest cluster level; null if the first level has all of them.</summary>
     internal (string Name, int Level)? NewOption =>
-        Extract.Favor != ContentFavor.Balance ? ("a preference for precision or recall", ClusterLevel.Eighth)
-        : Extract.HasQueries ? ("JSONPath or regular expressions in fields", ClusterLevel.Eighth)
-        : CheckFragments ? ("a check of fragments", ClusterLevel.Fourth)
-        : AcceptedStatuses.Count > 0 ? ("accepted statuses", ClusterLevel.Fourth)
-        : HostWait is not null ? ("a wait for hosts", ClusterLevel.Fourth)
-        : Extract.Pages.Count > 0 ? ("patterns for extraction", ClusterLevel.Fourth)
+        Extract.Favor != ContentFavor.Balance ? ("a preference for precision or recall", FeatureLevel.CrawlQueries)
+        : Extract.HasQueries ? ("JSONPath or regular expressions in fields", FeatureLevel.CrawlQueries)
+        : CheckFragments ? ("a check of fragments", FeatureLevel.CrawlOutages)
+        : AcceptedStatuses.Count > 0 ? ("accepted statuses", FeatureLevel.CrawlOutages)
+        : HostWait is not null ? ("a wait for hosts", FeatureLevel.CrawlOutages)
+        : Extract.Pages.Count > 0 ? ("patterns for extraction", FeatureLevel.CrawlOutages)
         : Extract is not { Fields.Count: 0, Each: "", Parts: PageParts.None, Handler: "", Utf8Body: false }
-            ? ("extraction", ClusterLevel.Second)
-        : CheckLinks ? ("a link check", ClusterLevel.Second)
-        : Fetch.HasSecrets ? ("headers, cookies or credentials", ClusterLevel.Second)
-        : Fetch.UnverifiedHosts.Count > 0 ? ("unverified certificates", ClusterLevel.Second)
-        : Fetch.IgnoreRobotsTags ? ("ignored robots tags", ClusterLevel.Second)
+            ? ("extraction", FeatureLevel.CrawlOptions)
+        : CheckLinks ? ("a link check", FeatureLevel.CrawlOptions)
+        : Fetch.HasSecrets ? ("headers, cookies or credentials", FeatureLevel.CrawlOptions)
+        : Fetch.UnverifiedHosts.Count > 0 ? ("unverified certificates", FeatureLevel.CrawlOptions)
+        : Fetch.IgnoreRobotsTags ? ("ignored robots tags", FeatureLevel.CrawlOptions)
         : null;
 }

@@ -25,7 +25,7 @@ public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Sess
     internal bool HasCommands => Kind is MachineRequestKind.Execute or MachineRequestKind.ExecuteTagged or MachineRequestKind.Admitted;
 
     /// <summary>The value for the account field of a tick or a checkpoint, which carries the cluster level from level 8 on.</summary>
-    internal static uint MarkOf(int level) => level >= ClusterLevel.Eighth ? (uint)level : 0;
+    internal static uint MarkOf(int level) => level >= FeatureLevel.RejectedEffects ? (uint)level : 0;
 
     /// <summary>Whether some bytes start with such a header.</summary>
     public static bool IsIn(ReadOnlySpan<byte> bytes) => bytes.Length >= Bytes && bytes.StartsWith("WWM"u8);

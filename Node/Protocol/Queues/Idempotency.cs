@@ -19,7 +19,7 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
     public uint Queue { get; init; }
 
     /// <summary>Room for the summary of a queue, or below level 6 for the ticket of a lock. A command with a larger note is malformed.</summary>
-    public static int NoteBytesMax(int level) => level >= ClusterLevel.Sixth ? 16 << 10 : 2 << 10;
+    public static int NoteBytesMax(int level) => level >= FeatureLevel.IdempotentAdministration ? 16 << 10 : 2 << 10;
 
     /// <summary>Whether a kind of command can have a key.</summary>
     public static bool Supports(CommandKind kind, int level) =>
@@ -31,7 +31,7 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
             or CommandKind.DeleteQueue
             or CommandKind.Purge
             or CommandKind.Discard
-            or CommandKind.Redrive => level >= ClusterLevel.Sixth,
+            or CommandKind.Redrive => level >= FeatureLevel.IdempotentAdministration,
             _ => false,
         };
 
@@ -40,7 +40,7 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
         (reply.Status, kind) switch
         {
             (QueueStatus.Ok, CommandKind.Lease) => reply.Messages.Count > 0,
-            (QueueStatus.Ok, CommandKind.Transact) when reply.Outcomes.Count == 0 => level >= ClusterLevel.Sixth,
+            (QueueStatus.Ok, CommandKind.Transact) when reply.Outcomes.Count == 0 => level >= FeatureLevel.IdempotentAdministration,
             (QueueStatus.Ok, CommandKind.Transact) => reply.Outcomes.Any(HadRoom),
             (QueueStatus.Ok, _) => reply.Outcomes.All(HadRoom),
             (QueueStatus.KeyChanged or QueueStatus.OffsetDiffers, _) => !Provisional.Contains(reply.Failed),

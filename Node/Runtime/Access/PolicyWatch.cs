@@ -177,7 +177,13 @@ internal sealed class PolicyWatch
             .Values.SelectMany(static section => section)
             .ToList();
         var policy = text.Length == 0 ? null : PolicyReader.Read(text, "the new policy", _services);
-        foreach (var (service, since) in new[] { (ServiceNames.Http, ClusterLevel.Third), (ServiceNames.Detach, ClusterLevel.Fifth) })
+        foreach (
+            var (service, since) in new[]
+            {
+                (ServiceNames.Http, FeatureLevel.HttpGrants),
+                (ServiceNames.Detach, FeatureLevel.DetachedPrograms),
+            }
+        )
         {
             if (level < since && grants.Exists(grant => grant.Split('.', '=')[0] == service && !_ownServices.Contains(grant)))
             {
@@ -202,8 +208,8 @@ internal sealed class PolicyWatch
     /// <summary>The lowest level at which all nodes can read the spelling of a grant.</summary>
     private static int LevelOf(string grant) =>
         FirstLevelLimits.Read(grant) is not null ? ClusterLevel.First
-        : SecondLevelLimits.CanRead(grant) ? ClusterLevel.Second
-        : ClusterLevel.Third;
+        : SecondLevelLimits.CanRead(grant) ? FeatureLevel.PolicyUnits
+        : FeatureLevel.PolicySpellings;
 
     /// <summary>Reads a policy of the cluster.</summary>
     /// <returns>Null if it is empty: there is no policy.</returns>

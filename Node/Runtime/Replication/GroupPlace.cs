@@ -148,7 +148,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
         this with
         {
             Hosts = hosts,
-            KeepsSpares = hosts is not null && !IsPinned && level >= ClusterLevel.Fourth,
+            KeepsSpares = hosts is not null && !IsPinned && level >= FeatureLevel.MachineSpares,
         };
 
     /// <summary>

@@ -161,9 +161,11 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
         return payload is null ? null : new(payload);
 
         byte[] Switch(int version) =>
-            new MachineRequest(MachineRequestKind.Switch, Number: (ulong)version, Account: IsUpgraded ? ClusterLevel.Fourth : 0u).Encode(
-                name
-            );
+            new MachineRequest(
+                MachineRequestKind.Switch,
+                Number: (ulong)version,
+                Account: IsUpgraded ? FeatureLevel.MachineChecksums : 0u
+            ).Encode(name);
     }
 
     private Request? Call(int number)

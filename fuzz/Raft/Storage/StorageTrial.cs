@@ -307,7 +307,7 @@ internal sealed class StorageTrial : IDisposable
     private void Transact(QueueOperation[] operations)
     {
         var bytes = new PooledBuffer();
-        QueueCodec.EncodePooled(operations, 0, 0, joins: _model.Level >= ClusterLevel.Eighth, bytes);
+        QueueCodec.EncodePooled(operations, 0, 0, joins: _model.Level >= FeatureLevel.Runs, bytes);
         Unless(Do(bytes.Written.ToArray()).Status == QueueStatus.Ok);
     }
 

@@ -53,7 +53,7 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
                 return await RecallAsync(stop).ConfigureAwait(false) ?? reply;
             }
 
-            return key.IsFinal(command.Kind, reply, ClusterLevel.Seventh) ? reply with { Note = note } : reply;
+            return key.IsFinal(command.Kind, reply, FeatureLevel.IdempotencyInAllGroups) ? reply with { Note = note } : reply;
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Exhausted)
         {

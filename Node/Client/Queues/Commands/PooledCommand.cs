@@ -230,13 +230,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
             QueueCodec.EncodePooled(_given, place.Session, place.Number, _encoded);
         }
         else if (
-            QueueCodec.EncodePooled(
-                Operations,
-                place.Session,
-                place.Number,
-                Level >= ClusterLevel.Eighth && _runs != Runs.Refused,
-                _encoded
-            )
+            QueueCodec.EncodePooled(Operations, place.Session, place.Number, Level >= FeatureLevel.Runs && _runs != Runs.Refused, _encoded)
         )
         {
             _runs = Runs.Sent;

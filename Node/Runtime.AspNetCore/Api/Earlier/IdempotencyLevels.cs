@@ -19,7 +19,7 @@ internal static class IdempotencyLevels
         ApiCall call,
         Func<string?, Task<Reply>> serve,
         Func<IdempotencyRecord, Task<Reply>> serveEarlier,
-        int level = ClusterLevel.Fifth
+        int level = FeatureLevel.IdempotencyKeys
     )
     {
         if (call.IdempotencyKey is not { } key)

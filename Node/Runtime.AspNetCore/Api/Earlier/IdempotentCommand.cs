@@ -17,8 +17,8 @@ internal static class IdempotentCommand
     {
         // A replica with that level has those records. Any other catches up through the read.
         var record = IdempotencyRecord.Of(call)!;
-        var known = await record.ReadAsync(GroupInfo.First, isStale: await call.Account.HasLevelAsync(ClusterLevel.Fifth));
-        return known is null && await call.Account.HasLevelAsync(ClusterLevel.Fifth)
+        var known = await record.ReadAsync(GroupInfo.First, isStale: await call.Account.HasLevelAsync(FeatureLevel.IdempotencyKeys));
+        return known is null && await call.Account.HasLevelAsync(FeatureLevel.IdempotencyKeys)
             ? null
             : await ExecuteAsync(call, record, handle, version);
     }

@@ -106,7 +106,7 @@ internal static class PublishApi
         var queue = await call.QueueAsync(call.Name());
 
         // Below that level, a queue takes a part of a batch, and only the outcomes can say which.
-        var isPlain = !await call.Account.HasLevelAsync(ClusterLevel.Fifth);
+        var isPlain = !await call.Account.HasLevelAsync(FeatureLevel.WholeTransactions);
         return await TransactionRequest.RunAsync(
             call,
             transaction => Add(call, transaction, queue, messages, isPlain),

@@ -34,7 +34,7 @@ internal abstract class AdminRequest(ApiCall call)
                 async key =>
                     await (key is null ? ApplyAsync(Resolve is { } resolve ? await resolve() : [], once: null) : RunOnceAsync(key)),
                 record => RecordedSteps.RunAsync(call, record, Resolve, intent => ApplyAsync(intent, once: null)),
-                ClusterLevel.Sixth
+                FeatureLevel.IdempotentAdministration
             );
         }
         catch (WetwareException failure)
@@ -87,7 +87,10 @@ internal abstract class AdminRequest(ApiCall call)
         try
         {
             // Below that level, a repeat can reach a node that looks only in the first group.
-            if (await call.Account.HasLevelAsync(ClusterLevel.Seventh) && await DecideAsync(once) is { Note.IsEmpty: false } done)
+            if (
+                await call.Account.HasLevelAsync(FeatureLevel.IdempotencyInAllGroups)
+                && await DecideAsync(once) is { Note.IsEmpty: false } done
+            )
             {
                 return done;
             }

@@ -68,7 +68,7 @@ internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClo
         }
 
         var isReplaying = node.Applied < _lastAtStart && node.Applied < node.LastIndex;
-        if (isReplaying ? !isUrgent || policy.Level() < ClusterLevel.Fifth : machine.Level < ClusterLevel.Fifth || machine.Clock == 0)
+        if (isReplaying ? !isUrgent || policy.Level() < FeatureLevel.Dates : machine.Level < FeatureLevel.Dates || machine.Clock == 0)
         {
             return null;
         }

@@ -116,7 +116,7 @@ internal sealed class ChangeGuard(
 
     private async Task<Verdict> DrainAsync(NodeId member, Func<Task<Verdict>> askLeader, CancellationToken stop)
     {
-        if (first.Topology.Level < ClusterLevel.Eighth)
+        if (first.Topology.Level < FeatureLevel.Drains)
         {
             return Verdict.Refused("a drain needs cluster level 8; run 'ww upgrade finalize'");
         }

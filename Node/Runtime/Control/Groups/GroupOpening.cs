@@ -15,7 +15,7 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
 {
     public async Task RunAsync(int level, CancellationToken stop)
     {
-        if (level > ClusterLevel.First)
+        if (level >= FeatureLevel.StoredLevel)
         {
             // A group is founded at level 1, whose commands have other results.
             await this.ExecuteAsync(QueueCommand.RaiseLevel(level).In(place.Id), stop).ConfigureAwait(false);

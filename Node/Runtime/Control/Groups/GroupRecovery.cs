@@ -33,7 +33,7 @@ internal sealed class GroupRecovery(
     {
         Require(id != GroupInfo.First, FailureReason.Invalid, "group 1 has the state of the cluster itself; see 'ww recover --help'");
         Require(
-            groups.First.Group.Topology.Level >= ClusterLevel.Fifth,
+            groups.First.Group.Topology.Level >= FeatureLevel.GroupRecovery,
             FailureReason.Unsupported,
             "the recovery of one group needs cluster level 5; see 'ww recover --help'"
         );

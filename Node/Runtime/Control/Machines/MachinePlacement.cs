@@ -40,7 +40,7 @@ internal sealed class MachinePlacement(
     /// <returns>Whether work is left for this node, or for the next leader.</returns>
     public async Task<bool> RunRoundAsync(CancellationToken stop)
     {
-        if (first.Status is not { IsReady: true, Level: >= ClusterLevel.Second })
+        if (first.Status is not { IsReady: true, Level: >= FeatureLevel.Machines })
         {
             return registered.Count > 0 || !first.Status.IsReady;
         }
@@ -122,7 +122,7 @@ internal sealed class MachinePlacement(
     /// <summary>Each step can be repeated.</summary>
     private async Task SwitchAsync(MachineRecord record, CancellationToken stop)
     {
-        var level = first.Status.Level >= ClusterLevel.Fourth ? (uint)first.Status.Level : 0;
+        var level = first.Status.Level >= FeatureLevel.MachineChecksums ? (uint)first.Status.Level : 0;
         var entry = new MachineRequest(MachineRequestKind.Switch, Number: (ulong)record.Version, Account: level).Encode(
             Encoding.UTF8.GetBytes(record.Name)
         );

@@ -159,7 +159,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                     + "be handled again, or lack a write of its handler to a group other than 1; upgrade all members"
             );
         }
-        else if (queues.First.Group.Status.Level is var level and < Protocol.ClusterLevel.Eighth)
+        else if (queues.First.Group.Status.Level is var level and < Protocol.FeatureLevel.BackupCuts)
         {
             warnings.Add(
                 $"the cluster is at level {level}, which admits members of release 0.6.3 and older; this backup is one moment, but none "

@@ -156,7 +156,7 @@ internal sealed class ClusterCut : IDisposable
         }
 
         var able = replicas[GroupInfo.First]
-            .Where(static node => node.Release?.LevelMax >= ClusterLevel.Eighth)
+            .Where(static node => node.Release?.LevelMax >= FeatureLevel.BackupCuts)
             .Select(static node => node.Node)
             .ToHashSet();
         return leaders.TrueForAll(leader => leader.Node == Peers.Self || able.Contains(leader.Node)) ? leaders : null;

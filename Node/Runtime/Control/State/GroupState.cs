@@ -62,7 +62,7 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
     public void Apply(in CommittedCommand command, IBufferWriter<byte> reply)
     {
         var bytes = command.Bytes.Span;
-        if (MachineKinds.Of(bytes) == MachineKind.Application && Level >= Protocol.ClusterLevel.Second)
+        if (MachineKinds.Of(bytes) == MachineKind.Application && Level >= Protocol.FeatureLevel.Machines)
         {
             Application.Append(command.Index, command.Time, bytes);
             return;

@@ -37,7 +37,7 @@ internal sealed class BlobArchive
         var archive = new BlobArchive(exchange);
         var pins = await book.ListAsync().ConfigureAwait(false);
         var missing = 0;
-        if (level == Protocol.ClusterLevel.First && pins.Count > 0)
+        if (level < Protocol.FeatureLevel.BlobsInBackups && pins.Count > 0)
         {
             archive._warnings.Add(
                 $"the backup lacks the {pins.Count} pinned blobs, because the cluster is at level {level}; see 'ww upgrade finalize'"

@@ -31,7 +31,7 @@ internal sealed class MachineAdmin(
     {
         if (change != MachineChange.Upgrade)
         {
-            await locator.RequireLevelAsync(ClusterLevel.Fourth, "this change of a machine").ConfigureAwait(false);
+            await locator.RequireLevelAsync(FeatureLevel.MachineAdministration, "this change of a machine").ConfigureAwait(false);
         }
 
         var retry = new Retry(s_pause, router.Time) { Timeout = timeout };

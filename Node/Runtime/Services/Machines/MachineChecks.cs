@@ -65,7 +65,7 @@ internal sealed class MachineChecks : IDisposable
         _slot.State is MachineRunner { Fault: null, IsLoaded: true, Liveness: < MachineLiveness.Hung } one ? one : null;
 
     /// <summary>Whether the log of the machine can take the entries of cluster level 4.</summary>
-    public bool HasFourthLevel(MachineRunner runner) => runner.Latest.HasChecksums || Group.Status.Level >= ClusterLevel.Fourth;
+    public bool CanUseChecksums(MachineRunner runner) => runner.Latest.HasChecksums || Group.Status.Level >= FeatureLevel.MachineChecksums;
 
     /// <inheritdoc cref="MachineSlot.Watch"/>
     public void Observe(MachineRunner runner, in MachineProgress now)
@@ -107,7 +107,7 @@ internal sealed class MachineChecks : IDisposable
     /// <returns>False if the group has not taken the checkpoint for now.</returns>
     public async Task<bool> CheckpointAsync(CancellationToken stop)
     {
-        if (Working is not { Latest.MayReport: true } runner || !HasFourthLevel(runner))
+        if (Working is not { Latest.MayReport: true } runner || !CanUseChecksums(runner))
         {
             return true;
         }
@@ -222,7 +222,7 @@ internal sealed class MachineChecks : IDisposable
         if (TakeDue(status.IsLeader, runner))
         {
             var entry =
-                HasFourthLevel(runner) ? NewCheckpoint(runner)
+                CanUseChecksums(runner) ? NewCheckpoint(runner)
                 : status.IsLeader ? await runner.CallAsync(NewDigestEntry).WaitAsync(stop).ConfigureAwait(false)
                 : null;
             _ = entry is null ? default : await ProposeAsync(entry, stop).ConfigureAwait(false);

@@ -65,7 +65,7 @@ internal sealed class MachineLocator(
             return record.Switched > 0 ? known[name] = record.Group : null;
         }
 
-        await RequireLevelAsync(ClusterLevel.Second, $"machine '{name}'").ConfigureAwait(false);
+        await RequireLevelAsync(FeatureLevel.Machines, $"machine '{name}'").ConfigureAwait(false);
         return IsRegisteredHere(name) || (await local.ListHostsAsync().ConfigureAwait(false)).Exists(host => host.Name == name)
             ? null
             : throw new WetwareException(

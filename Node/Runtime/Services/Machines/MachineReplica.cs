@@ -96,14 +96,14 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         header.Kind switch
         {
             MachineRequestKind.Query => QueryAsync(runner, request, recipient, stop),
-            MachineRequestKind.Execute when runner.Validator is null && Level < ClusterLevel.Eighth => ExecuteAsync(
+            MachineRequestKind.Execute when runner.Validator is null && Level < FeatureLevel.RejectedEffects => ExecuteAsync(
                 runner,
                 header,
                 request,
                 recipient,
                 stop
             ),
-            _ when header.HasCommands && checks.HasFourthLevel(runner) => AdmitAsync(runner, header, request, recipient, stop),
+            _ when header.HasCommands && checks.CanUseChecksums(runner) => AdmitAsync(runner, header, request, recipient, stop),
             MachineRequestKind.ExecuteTagged => new(Outcome.Dropped($"{Subject} has not reached the level of the cluster")),
             _ => ExecuteAsync(runner, header, request, recipient, stop),
         };

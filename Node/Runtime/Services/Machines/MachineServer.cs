@@ -151,9 +151,9 @@ internal sealed class MachineServer(
             if (header.Kind == MachineRequestKind.ExecuteTagged)
             {
                 await locator
-                    .RequireLevelAsync(ClusterLevel.Fourth, "a command with a version or an idempotency key")
+                    .RequireLevelAsync(FeatureLevel.MachineChecksums, "a command with a version or an idempotency key")
                     .ConfigureAwait(false);
-                if (!SharesIdempotencyKeys(rights.Account) && locator.HasLevel(ClusterLevel.Seventh))
+                if (!SharesIdempotencyKeys(rights.Account) && locator.HasLevel(FeatureLevel.IdempotencyAliases))
                 {
                     request = request with { Bytes = AddAliases(bytes) };
                 }

@@ -90,7 +90,7 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
         var self = _consensus.Self.Node;
         var record = plan.Machines.Find(record => record.Has(name));
         var subject = new ConditionSubject(record?.Group ?? default, name);
-        if (_consensus.Group.Topology is { IsReady: true, Level: < ClusterLevel.Second })
+        if (_consensus.Group.Topology is { IsReady: true, Level: < FeatureLevel.Machines })
         {
             // Only a warning: the level can be raised only after the rollout, which an error would block.
             return New(ConditionKind.ReplicaPending, subject, $"machine '{name}' needs cluster level 2") with

@@ -74,7 +74,7 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
     private async Task<bool> TryCommitAsync(string name, ulong revision, RecurringStatus? status, CancellationToken stop)
     {
         var counted = await keys.GetAsync(Count).ConfigureAwait(false);
-        if (queues.LevelOf(first.Id) < ClusterLevel.Eighth)
+        if (queues.LevelOf(first.Id) < FeatureLevel.RecurringPublishes)
         {
             // A leader of an earlier release would publish nothing.
             throw new WetwareException(FailureReason.Unsupported, "recurring publishes need cluster level 8; see 'ww upgrade finalize'");

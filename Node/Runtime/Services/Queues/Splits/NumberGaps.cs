@@ -62,7 +62,7 @@ internal static class NumberGaps
         var skip = new Transfer(TransferStep.Discard, isSplit ? 0 : AfterQueue(0));
         return
         [
-            (level <= ClusterLevel.First ? skip : skip with { From = AfterRevision(0, groups.Time.GetUtcNow()) }).Encode(
+            (level < FeatureLevel.RevisionGaps ? skip : skip with { From = AfterRevision(0, groups.Time.GetUtcNow()) }).Encode(
                 RequestKind.Command
             ),
         ];
