@@ -25,7 +25,7 @@ internal sealed class HostCircuit(TimeSpan? wait)
     /// <summary>The circuit is open until this time: URLs fail without a request.</summary>
     private ulong _openUntil;
 
-    public enum Admission
+    public enum Verdict
     {
         /// <summary>The URL gets its request.</summary>
         Request,
@@ -45,16 +45,16 @@ internal sealed class HostCircuit(TimeSpan? wait)
 
     public bool IsDown => _downSince is not null;
 
-    public Admission Admit(ulong now)
+    public Verdict Admit(ulong now)
     {
         if (now < _openUntil)
         {
-            return Admission.Fail;
+            return Verdict.Fail;
         }
 
-        var admission = _needsProbe ? Admission.Probe : Admission.Request;
+        var verdict = _needsProbe ? Verdict.Probe : Verdict.Request;
         _needsProbe = false;
-        return admission;
+        return verdict;
     }
 
     /// <summary>Called when the host has given a final answer, even an error such as 404. This closes the circuit.</summary>

@@ -80,8 +80,8 @@ public sealed class RawNode
         Core.SoftState != _shownSoftState
         || Core.HardState != _shownHardState
         || Core.Log.Unstable is { Snapshot: not null, IsSnapshotInProgress: false }
-        || Core.Outbox.Messages.Length > 0
-        || Core.Outbox.AfterAppend.Length > 0
+        || Core.OutgoingMessages.Messages.Length > 0
+        || Core.OutgoingMessages.AfterAppend.Length > 0
         || Core.Log.Unstable.InProgress < Core.Log.Unstable.End
         || Core.Apply.HasNext(Core.Log, MayApplyUnstable)
         || Core.ReadStates.Count > 0;

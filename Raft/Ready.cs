@@ -22,7 +22,7 @@ namespace Wetware.Raft;
 /// </summary>
 public sealed class Ready
 {
-    private Outbox _outbox = new();
+    private OutgoingMessages _outbox = new();
     private bool _isSynchronous;
     private List<ReadState> _readStates = [];
 

@@ -20,8 +20,8 @@ internal sealed class HostCircuits(CrawlPlan plan)
             var circuit = _circuits.GetValueOrDefault(url.Origin);
             return circuit?.Admit(now) switch
             {
-                HostCircuit.Admission.Probe => (circuit.GoodPage, null),
-                HostCircuit.Admission.Fail => (null, circuit.Cause),
+                HostCircuit.Verdict.Probe => (circuit.GoodPage, null),
+                HostCircuit.Verdict.Fail => (null, circuit.Cause),
                 _ => default,
             };
         }

@@ -195,7 +195,7 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
         _areUsed = true;
         var reply = await TryAsync([QueueOperation.Put(_marker, default), .. Set(url, revision, kind, HashOf(owner))], stop)
             .ConfigureAwait(false);
-        return reply?.Outcomes[^1].Offset;
+        return reply?.Outcomes[^1].Revision;
     }
 
     private QueueOperation[] Set(CanonicalUrl url, ulong revision, Kind kind, byte[] owner) =>

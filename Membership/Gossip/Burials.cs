@@ -23,7 +23,7 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         state.Counters.Declared++;
         var word = new Word(WordKind.Dead, tail, record.Record.Seq, 0);
         Flood(state.Tail, in word);
-        state.Outbox.Say(tail, new Word(WordKind.Buried, tail, record.Record.Seq, 0));
+        state.SendQueue.Say(tail, new Word(WordKind.Buried, tail, record.Record.Seq, 0));
         Bury(record, Fate.Died);
     }
 
@@ -40,8 +40,8 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         {
             // This node heard from the member recently, so the report is wrong. Vouch for the member to the reporter, and forward the
             // report to the member so that it can refute it.
-            state.Outbox.Say(from, new Word(WordKind.Vouch, word.Subject, word.Seq, (uint)age));
-            state.Outbox.Say(word.Subject, word);
+            state.SendQueue.Say(from, new Word(WordKind.Vouch, word.Subject, word.Seq, (uint)age));
+            state.SendQueue.Say(word.Subject, word);
             return;
         }
 
@@ -109,8 +109,8 @@ internal sealed class Burials(NodeState state, OwnRecord own)
 
         var age = (int)Math.Min(state.Now - state.Tombstones.LastDeath, (ulong)state.Options.TombstoneMs);
         _seekAt = state.Now + (ulong)state.Random.Between(state.Options.SeekMs / 2, state.Options.SeekMs + (age / 10));
-        state.Outbox.Say(dead.Tail, new Word(WordKind.Buried, dead.Tail, dead.Record.Seq, 0));
-        state.Outbox.Urgent(dead.Tail).Records.Add(own.Latest);
+        state.SendQueue.Say(dead.Tail, new Word(WordKind.Buried, dead.Tail, dead.Record.Seq, 0));
+        state.SendQueue.Urgent(dead.Tail).Records.Add(own.Latest);
     }
 
     private void Flood(ulong from, in Word word)
@@ -119,7 +119,7 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         {
             if (to != from && to != word.Subject)
             {
-                state.Outbox.Say(to, in word);
+                state.SendQueue.Say(to, in word);
             }
         }
     }

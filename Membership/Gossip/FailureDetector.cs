@@ -27,7 +27,7 @@ internal sealed class FailureDetector
     private readonly MemberView _view;
     private readonly Rings _rings;
     private readonly Contacts _contacts;
-    private readonly Outbox _outbox;
+    private readonly SendQueue _outbox;
     private readonly Probes _probes;
     private readonly Dictionary<ulong, Doubt> _doubts = [];
     private readonly List<ulong> _observers = [];
@@ -47,7 +47,7 @@ internal sealed class FailureDetector
         MemberView view,
         Rings rings,
         Contacts contacts,
-        Outbox outbox,
+        SendQueue outbox,
         Probes probes
     )
     {

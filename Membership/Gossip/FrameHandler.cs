@@ -53,7 +53,7 @@ internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials buria
     {
         if (frame.Ping != 0)
         {
-            var answer = state.Outbox.Urgent(frame.From);
+            var answer = state.SendQueue.Urgent(frame.From);
             answer.Ack = frame.Ping;
             answer.Fingerprint = (uint)state.View.Fingerprint;
             answer.ViewCount = (uint)state.View.Count;
@@ -69,7 +69,7 @@ internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials buria
 
             foreach (var asker in _scratch)
             {
-                state.Outbox.Say(asker, new Word(WordKind.Vouch, frame.From, 0, 0));
+                state.SendQueue.Say(asker, new Word(WordKind.Vouch, frame.From, 0, 0));
             }
         }
 
@@ -101,7 +101,7 @@ internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials buria
                 break;
             case WordKind.Buried when state.View.TryGet(word.Subject, out var record) && record.Record.Seq <= word.Seq:
                 // Tell the member that it is considered dead. If it is alive, it publishes a newer record, which both views then accept.
-                state.Outbox.Say(word.Subject, word);
+                state.SendQueue.Say(word.Subject, word);
                 state.Detector.Verify(word.Subject, state.Now);
                 break;
             default:
@@ -169,7 +169,7 @@ internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials buria
         {
             if (state.Tombstones.TryGet(tail, out var buried))
             {
-                state.Outbox.Say(tail, new Word(WordKind.Buried, tail, buried.Record.Seq, 0));
+                state.SendQueue.Say(tail, new Word(WordKind.Buried, tail, buried.Record.Seq, 0));
             }
         }
     }

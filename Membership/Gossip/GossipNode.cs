@@ -144,7 +144,7 @@ public sealed class GossipNode
         {
             _activeAt = _state.Now;
             _own.Reseal(_own.Latest.Record.Seq + 1);
-            _state.Outbox.CloseAll();
+            _state.SendQueue.CloseAll();
         }
     }
 
@@ -156,7 +156,7 @@ public sealed class GossipNode
         {
             HasLeft = true;
             _own.Leave();
-            _state.Outbox.CloseAll();
+            _state.SendQueue.CloseAll();
         }
     }
 
@@ -188,7 +188,7 @@ public sealed class GossipNode
         _idleSpan = (int)Math.Max(1, (pause + _state.Options.TickMs - 1) / _state.Options.TickMs);
         _skipped = 0;
         _activeAt = _state.Detector.HasDoubts || _state.Changes.Count > 0 ? _state.Now : _activeAt;
-        _state.Outbox.CloseAll();
+        _state.SendQueue.CloseAll();
     }
 
     /// <summary>Handles a frame. Returns false and does nothing if the sender is unknown and does not introduce itself.</summary>
@@ -214,7 +214,7 @@ public sealed class GossipNode
                 return false;
             }
 
-            _state.Outbox.Say(frame.From, new Word(WordKind.Buried, frame.From, buried.Record.Seq, 0));
+            _state.SendQueue.Say(frame.From, new Word(WordKind.Buried, frame.From, buried.Record.Seq, 0));
         }
 
         _state.Contacts.Hear(frame.From, _state.Now);
@@ -226,7 +226,7 @@ public sealed class GossipNode
         }
 
         _frames.Exchange(frame);
-        _state.Outbox.CloseUrgent();
+        _state.SendQueue.CloseUrgent();
         return true;
     }
 
@@ -238,20 +238,20 @@ public sealed class GossipNode
         Invariant.Check(replaced.Tail == known.Tail && known.Supersedes(replaced));
         if (!HasLeft && known.Tail != _state.Tail && replaced.Record.Profile.Addresses is { Length: > 0 } addresses)
         {
-            _state.Outbox.Stranger(addresses[_state.Random.Between(0, addresses.Length - 1)]).Records.AddRange([Own, known]);
+            _state.SendQueue.Stranger(addresses[_state.Random.Between(0, addresses.Length - 1)]).Records.AddRange([Own, known]);
         }
     }
 
     /// <summary>Takes the next frame to send. After every other call, call this until it returns false.</summary>
     public bool TryTakeOutgoing(out Outgoing outgoing)
     {
-        if (_state.Outbox.TryTakeStranger(out outgoing))
+        if (_state.SendQueue.TryTakeStranger(out outgoing))
         {
             Counters.FramesOut++;
             return true;
         }
 
-        while (_state.Outbox.TryTake(out var to, out var frame))
+        while (_state.SendQueue.TryTake(out var to, out var frame))
         {
             if (!TryRecognise(to, out var record))
             {
@@ -287,7 +287,7 @@ public sealed class GossipNode
         {
             _activeAt = _state.Now;
             _state.Topics.Receive(message, _state.Tail);
-            _state.Outbox.CloseUrgent();
+            _state.SendQueue.CloseUrgent();
         }
     }
 

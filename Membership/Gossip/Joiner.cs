@@ -7,7 +7,7 @@ namespace Wetware.Membership.Gossip;
 /// Loads a new node's first view: it contacts a seed address, and then requests the seed's view page by page. Seeds that are not in the
 /// view are contacted again and again, at growing intervals.
 /// </summary>
-internal sealed class Joiner(GossipOptions options, MemberView view, Outbox outbox)
+internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue outbox)
 {
     private readonly List<Multiaddr> _seeds = [];
     private ulong _source;

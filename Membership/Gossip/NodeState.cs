@@ -19,15 +19,15 @@ internal sealed class NodeState
         Now = now;
         Rings = new Rings(tail, options.Rings, View);
         Tombstones = new Tombstones(options.TombstonesMax, (ulong)options.TombstoneMs);
-        Outbox = new Outbox(tail, options);
+        SendQueue = new SendQueue(tail, options);
         PeerScores = new PeerScores(now);
         Links = new Links(PeerScores);
-        Tree = new BroadcastTree(options, View, Tombstones, Rings, Links, Outbox);
-        Topics = new TopicTree(options, Rings, Links, Outbox, Counters);
-        Probes = new Probes(options, tail, View, Rings, Outbox);
-        Detector = new FailureDetector(options, tail, now, View, Rings, Contacts, Outbox, Probes);
-        Reconciler = new Reconciler(options, View, Tombstones, Outbox);
-        Joiner = new Joiner(options, View, Outbox);
+        Tree = new BroadcastTree(options, View, Tombstones, Rings, Links, SendQueue);
+        Topics = new TopicTree(options, Rings, Links, SendQueue, Counters);
+        Probes = new Probes(options, tail, View, Rings, SendQueue);
+        Detector = new FailureDetector(options, tail, now, View, Rings, Contacts, SendQueue, Probes);
+        Reconciler = new Reconciler(options, View, Tombstones, SendQueue);
+        Joiner = new Joiner(options, View, SendQueue);
         Sampler = new PeerSampler(options.Pex, tail, Counters, now, ref _prng);
     }
 
@@ -47,7 +47,7 @@ internal sealed class NodeState
 
     internal Tombstones Tombstones { get; }
 
-    internal Outbox Outbox { get; }
+    internal SendQueue SendQueue { get; }
 
     internal PeerScores PeerScores { get; }
 

@@ -59,7 +59,7 @@ internal sealed class OwnRecord
         Latest = goodbye;
         foreach (var to in _state.Rings.Neighbours)
         {
-            _state.Outbox.Send(to, Latest);
+            _state.SendQueue.Send(to, Latest);
         }
     }
 
@@ -99,8 +99,8 @@ internal sealed class OwnRecord
             Reseal(seq + 1);
         }
 
-        _state.Outbox.Send(to, Latest);
-        _state.Outbox.Urgent(to);
+        _state.SendQueue.Send(to, Latest);
+        _state.SendQueue.Urgent(to);
     }
 
     /// <summary>Adds the view's fingerprint to a probe, and the node's record if the receiver may not have it.</summary>

@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>The open probes, and the order in which members are probed. Invariant: at most <see cref="OpenMax"/> probes are open.</summary>
-internal sealed class Probes(GossipOptions options, ulong self, MemberView view, Rings rings, Outbox outbox)
+internal sealed class Probes(GossipOptions options, ulong self, MemberView view, Rings rings, SendQueue outbox)
 {
     /// <summary>Many more than are open in a healthy cluster. Beyond it, the oldest probe is dropped.</summary>
     private const int OpenMax = 256;

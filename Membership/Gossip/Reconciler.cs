@@ -6,7 +6,7 @@ namespace Wetware.Membership.Gossip;
 /// send each other the missing records. This takes a logarithmic number of steps. If one node has a member that the other declared dead,
 /// both probe it before they change their view. So two halves of a cluster can merge without losing members.
 /// </summary>
-internal sealed class Reconciler(GossipOptions options, MemberView view, Tombstones tombstones, Outbox outbox)
+internal sealed class Reconciler(GossipOptions options, MemberView view, Tombstones tombstones, SendQueue outbox)
 {
     /// <summary>A part with at most this many members is listed instead of divided.</summary>
     private const int ListMax = 16;

@@ -9,6 +9,9 @@ internal static class MachineRequestFields
     /// <summary>In a tick, a switch or a checkpoint: the cluster level that its proposer knew; 0 if it names none.</summary>
     public static uint Level(this in MachineRequest request) => request.Account;
 
+    /// <summary>Sets <see cref="Level"/>.</summary>
+    public static MachineRequest WithLevel(this in MachineRequest request, uint level) => request with { Account = level };
+
     /// <summary>In a switch: the version to which the machine switches.</summary>
     public static ulong Version(this in MachineRequest request) => request.Number;
 

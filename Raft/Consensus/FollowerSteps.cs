@@ -171,11 +171,11 @@ internal static class FollowerSteps
             return StepResult.ProposalDropped;
         }
 
-        var start = core.Outbox.Entries.Count;
-        core.Outbox.Entries.AddRange(message.Entries.Span);
+        var start = core.OutgoingMessages.Entries.Count;
+        core.OutgoingMessages.Entries.AddRange(message.Entries.Span);
         ref var forwarded = ref core.Send(MessageType.MsgProp, core.Leader);
         forwarded.From = message.From;
-        forwarded.Entries = core.Outbox.Entries.Range(start, message.Entries.Length);
+        forwarded.Entries = core.OutgoingMessages.Entries.Range(start, message.Entries.Length);
         return StepResult.Ok;
     }
 

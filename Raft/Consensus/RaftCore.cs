@@ -64,7 +64,7 @@ internal sealed class RaftCore
 
     public List<ReadState> ReadStates { get; private set; } = [];
 
-    public Outbox Outbox { get; private set; } = new();
+    public OutgoingMessages OutgoingMessages { get; private set; } = new();
 
     public Term Term { get; private set; }
 
@@ -320,7 +320,7 @@ internal sealed class RaftCore
     {
         var promises = type is MessageType.MsgAppResp or MessageType.MsgVoteResp or MessageType.MsgPreVoteResp;
         Invariant.Check(promises || to != Id);
-        ref var message = ref promises ? ref Outbox.AddAfterAppend() : ref Outbox.AddNow();
+        ref var message = ref promises ? ref OutgoingMessages.AddAfterAppend() : ref OutgoingMessages.AddNow();
         message.Type = type;
         message.To = to;
         message.From = Id;
@@ -330,10 +330,10 @@ internal sealed class RaftCore
     }
 
     /// <summary>Returns the waiting messages and read states, and continues with empty containers.</summary>
-    public (Outbox Outbox, List<ReadState> ReadStates) Swap(Outbox outbox, List<ReadState> readStates)
+    public (OutgoingMessages OutgoingMessages, List<ReadState> ReadStates) Swap(OutgoingMessages outbox, List<ReadState> readStates)
     {
-        var full = (Outbox, ReadStates);
-        (Outbox, ReadStates) = (outbox, readStates);
+        var full = (OutgoingMessages, ReadStates);
+        (OutgoingMessages, ReadStates) = (outbox, readStates);
         Reads.Sent();
         return full;
     }

@@ -137,7 +137,7 @@ internal static class Replication
 
     private static bool TryRead(RaftCore core, Progress member, LogIndex last, out SharedEntries batch)
     {
-        var (log, outbox) = (core.Log, core.Outbox);
+        var (log, outbox) = (core.Log, core.OutgoingMessages);
         var wanted = new SharedEntries(member.Next, log.LastIndex, log.Version, core.Config.MessageBytesMax, default, 0);
         if (!member.IsWitness && outbox.TryShare(wanted, out batch))
         {

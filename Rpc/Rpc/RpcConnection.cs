@@ -60,7 +60,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     internal SilenceWatch? Silence { get; }
 
     /// <summary>Bytes that wait to be sent. For tests of the memory that a peer can use.</summary>
-    internal long SendQueueBytes => _core.Tables.Outbox.Bytes;
+    internal long SendQueueBytes => _core.Tables.SendQueue.Bytes;
 
     /// <summary>The calls of the peer that it has not finished. For tests.</summary>
     internal int AnswerCount => _core.Tables.Answers.Count;
@@ -185,7 +185,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         {
             if (_core.Tables.Closed is null)
             {
-                _core.Tables.Outbox.Add(RpcMessage.NewAbort(new RpcException(RpcErrorType.Failed, reason.Text)));
+                _core.Tables.SendQueue.Add(RpcMessage.NewAbort(new RpcException(RpcErrorType.Failed, reason.Text)));
             }
         }
 
@@ -261,7 +261,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     {
         lock (_core.Gate)
         {
-            _core.Tables.Outbox.Hurry();
+            _core.Tables.SendQueue.Hurry();
         }
 
         _core.Flush();

@@ -93,7 +93,7 @@ internal sealed class FullState(Cluster cluster)
         return bytes / Stopwatch.GetElapsedTime(started).TotalSeconds / WetwareOptions.Default.SnapshotBytesPerSecond;
     }
 
-    private async Task<TimeSpan> RestartAsync(IReadOnlyList<Machine> machines, CancellationToken cancellationToken)
+    private async Task<TimeSpan> RestartAsync(IReadOnlyList<RealHost> machines, CancellationToken cancellationToken)
     {
         foreach (var machine in machines)
         {

@@ -56,8 +56,8 @@ internal sealed class WriteGaps(Cluster cluster)
 
     private async Task MeasureAsync(
         string what,
-        Action<Machine> fail,
-        Action<Machine> heal,
+        Action<RealHost> fail,
+        Action<RealHost> heal,
         int rounds,
         CancellationToken cancellationToken
     )
@@ -89,7 +89,7 @@ internal sealed class WriteGaps(Cluster cluster)
     }
 
     /// <summary>Finds the leader of the last group, once that is where its place says.</summary>
-    private async Task<Machine> FindLeaderAsync(CancellationToken stop)
+    private async Task<RealHost> FindLeaderAsync(CancellationToken stop)
     {
         var views = await cluster.SettledAsync(stop);
         await using var client = await WetwareClient.ConnectAsync(cluster.Addresses, WetwareClientOptions.Default, stop);
@@ -105,5 +105,5 @@ internal sealed class WriteGaps(Cluster cluster)
         }
     }
 
-    private List<Machine> Others(Machine machine) => [.. cluster.Machines.Where(other => other != machine)];
+    private List<RealHost> Others(RealHost machine) => [.. cluster.Machines.Where(other => other != machine)];
 }

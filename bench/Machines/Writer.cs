@@ -33,7 +33,7 @@ internal sealed class Writer : IAsyncDisposable
     /// <param name="through">The node that the client uses first.</param>
     /// <param name="written">Records what is written.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
-    public static async Task<Writer> StartAsync(Cluster cluster, Machine through, Written written, CancellationToken cancellationToken)
+    public static async Task<Writer> StartAsync(Cluster cluster, RealHost through, Written written, CancellationToken cancellationToken)
     {
         string[] addresses = [through.Address, .. cluster.Others(through)];
         var client = await WetwareClient.ConnectAsync(addresses, WetwareClientOptions.Default, cancellationToken);

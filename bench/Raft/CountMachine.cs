@@ -7,7 +7,7 @@ using Wetware.Host.Consensus.StateMachines;
 namespace Wetware.Bench.Raft;
 
 /// <summary>A state machine that only counts commands, so that it does not slow down the log.</summary>
-internal sealed class CountMachine : IStateMachine
+internal sealed class CountMachine : IReplicatedState
 {
     private ulong _count;
 

@@ -12,12 +12,12 @@ internal static class ClockAttacks
 
     /// <summary>The attacks that are possible on this machine.</summary>
     /// <param name="member">A machine whose clock can be set.</param>
-    public static IEnumerable<Attack> All(Machine member) =>
-        !Machine.HasClocks
+    public static IEnumerable<Attack> All(RealHost member) =>
+        !RealHost.HasClocks
             ? []
             : [new("clock.member", (_, random, end) => SetClockAsync(member, random, end)), new("clock.client", ConsumeAsync)];
 
-    private static async Task SetClockAsync(Machine member, Prng random, CancellationToken end)
+    private static async Task SetClockAsync(RealHost member, Prng random, CancellationToken end)
     {
         while (!end.IsCancellationRequested)
         {
@@ -46,7 +46,7 @@ internal static class ClockAttacks
                 RedirectStandardOutput = true,
                 UseShellExecute = false,
             };
-            Machine.GiveClock(start, s_offsets[random.Below((ulong)s_offsets.Length)]);
+            RealHost.GiveClock(start, s_offsets[random.Below((ulong)s_offsets.Length)]);
             using var client = Process.Start(start)!;
             await client.WaitForExitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!client.HasExited)

@@ -94,7 +94,7 @@ internal static class HostileFuzz
                 cluster.Add();
             }
 
-            var last = cluster.Add(hasClock: Machine.HasClocks && each == TimeSpan.Zero, descriptorsMax: FewDescriptors);
+            var last = cluster.Add(hasClock: RealHost.HasClocks && each == TimeSpan.Zero, descriptorsMax: FewDescriptors);
             var attacks = Attacker
                 .All.Concat(each == TimeSpan.Zero ? ClockAttacks.All(last) : [])
                 .Where(attack => only.Split(['+', ','], StringSplitOptions.TrimEntries).Any(attack.Name.Contains))

@@ -68,7 +68,7 @@ internal static class Traitor
         Console.WriteLine($"ok: all nodes live and answer; clients wrote {answers} times, and got a clear error otherwise");
     }
 
-    private static async Task<ForgedMessages.Speaker> SpeakerAsync(Machine machine, Wetware.Core.Identity.PeerKey key)
+    private static async Task<ForgedMessages.Speaker> SpeakerAsync(RealHost machine, Wetware.Core.Identity.PeerKey key)
     {
         var client = await WetwareClient.ConnectAsync([machine.Address], s_options).ConfigureAwait(false);
         await using var closing = client.ConfigureAwait(false);

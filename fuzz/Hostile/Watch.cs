@@ -7,7 +7,7 @@ using Wetware.Fuzz.Processes;
 namespace Wetware.Fuzz.Hostile;
 
 /// <summary>Observes one node as its operator and another client would: its memory, and how long it takes to answer.</summary>
-internal sealed class Watch(Machine machine)
+internal sealed class Watch(RealHost machine)
 {
     private const int MegabyteShift = 20;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(10);

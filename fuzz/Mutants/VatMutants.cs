@@ -12,7 +12,7 @@ internal static class VatMutants
         new("end-forgets-deferred-writes", "Rpc/Rpc/Link/LinkCore.cs", "loop?.SendRelayed();", "loop?._relayedTo?.Clear();"),
         new(
             "deferred-writes-overtake",
-            "Rpc/Rpc/Vat/Outbox.cs",
+            "Rpc/Rpc/Vat/SendQueue.cs",
             "_filling.Add(message);",
             "_filling.Insert(Math.Min(_filling.Count, 4), message);"
         ),

@@ -19,7 +19,7 @@ internal sealed class Cluster : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-fuzz-").FullName;
     private readonly string[] _options;
     private readonly bool _hasSmallDisks;
-    private readonly List<Machine> _all = [];
+    private readonly List<RealHost> _all = [];
 
     /// <param name="options">Further options of every node.</param>
     /// <param name="hasSmallDisks">Whether each machine has a small disk in memory, which can be filled, if the system allows it.</param>
@@ -37,7 +37,7 @@ internal sealed class Cluster : IDisposable
     public string[] Program { get; init; } = WwCommand.Program;
 
     /// <summary>The current machines, in the order in which they were added.</summary>
-    public List<Machine> Machines { get; } = [];
+    public List<RealHost> Machines { get; } = [];
 
     /// <summary>The number of groups.</summary>
     public int Groups { get; private set; } = 1;
@@ -48,7 +48,7 @@ internal sealed class Cluster : IDisposable
     /// <summary>Adds a machine and starts its node.</summary>
     /// <param name="hasClock">Whether its clock can be set.</param>
     /// <param name="descriptorsMax">The number of file descriptors of its node; 0 for the usual limit.</param>
-    public Machine Add(bool hasClock = false, int descriptorsMax = 0)
+    public RealHost Add(bool hasClock = false, int descriptorsMax = 0)
     {
         var machine = AddSpare(descriptorsMax);
         machine.Start(Addresses, hasClock);
@@ -57,9 +57,9 @@ internal sealed class Cluster : IDisposable
     }
 
     /// <summary>Adds a machine whose node does not run, and which is not expected to be a member.</summary>
-    public Machine AddSpare(int descriptorsMax = 0)
+    public RealHost AddSpare(int descriptorsMax = 0)
     {
-        var machine = new Machine(_all.Count, _folder, Network, _options, _hasSmallDisks)
+        var machine = new RealHost(_all.Count, _folder, Network, _options, _hasSmallDisks)
         {
             DescriptorsMax = descriptorsMax,
             Program = Program,
@@ -68,16 +68,16 @@ internal sealed class Cluster : IDisposable
         return machine;
     }
 
-    public void Start(Machine machine, bool hasClock = false) => machine.Start(Others(machine), hasClock);
+    public void Start(RealHost machine, bool hasClock = false) => machine.Start(Others(machine), hasClock);
 
-    public string[] Others(Machine machine) => [.. Addresses.Where(address => address != machine.Address)];
+    public string[] Others(RealHost machine) => [.. Addresses.Where(address => address != machine.Address)];
 
     /// <summary>The state of the group with the queues, as each machine reports it.</summary>
     /// <exception cref="WetwareException">A machine does not answer.</exception>
     private Task<GroupStatus[]> ViewsAsync() => Task.WhenAll(Machines.Select(ViewAsync));
 
     /// <summary>Returns the machine with the leader.</summary>
-    public async Task<Machine> LeaderAsync(CancellationToken cancellationToken)
+    public async Task<RealHost> LeaderAsync(CancellationToken cancellationToken)
     {
         var views = await SettledAsync(cancellationToken).ConfigureAwait(false);
         return Machines[Array.FindIndex(views, static view => view.IsLeader)];
@@ -193,10 +193,10 @@ internal sealed class Cluster : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static Task<WetwareClient> ConnectAsync(Machine machine) =>
+    private static Task<WetwareClient> ConnectAsync(RealHost machine) =>
         WetwareClient.ConnectAsync([machine.Address], WetwareClientOptions.Default with { Timeout = s_dial });
 
-    private static async Task<GroupStatus> ViewAsync(Machine machine)
+    private static async Task<GroupStatus> ViewAsync(RealHost machine)
     {
         var client = await ConnectAsync(machine).ConfigureAwait(false);
         await using var closing = client.ConfigureAwait(false);

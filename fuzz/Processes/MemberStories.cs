@@ -84,7 +84,7 @@ internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToke
         );
     }
 
-    private async Task RemoveAsync(Machine machine)
+    private async Task RemoveAsync(RealHost machine)
     {
         var node = await NodeOfAsync(machine).ConfigureAwait(false);
         await OrderAsync("remove", node.ToString()).ConfigureAwait(false);
@@ -121,7 +121,7 @@ internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToke
         }
     }
 
-    private async Task<NodeId> NodeOfAsync(Machine machine)
+    private async Task<NodeId> NodeOfAsync(RealHost machine)
     {
         var views = await cluster.SettledAsync(end).ConfigureAwait(false);
         return views[cluster.Machines.IndexOf(machine)].Node;

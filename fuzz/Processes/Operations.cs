@@ -33,7 +33,7 @@ internal sealed class Operations
     private Prng _random;
 
     // The machine on which copies of others run.
-    private Machine? _clone;
+    private RealHost? _clone;
 
     /// <param name="cluster">The cluster. All its machines must run.</param>
     /// <param name="gaps">Knows how the clients fare.</param>
@@ -64,7 +64,7 @@ internal sealed class Operations
             TransferAsync,
             .. Enumerable.Repeat(MoveGroupAsync, cluster.Groups > 1 ? 3 : 0),
             .. _cluster.Network is null ? Array.Empty<Func<Task>>() : [CutAsync, CutAsync, FillAsync],
-            .. Machine.HasClocks ? [SetClockAsync] : Array.Empty<Func<Task>>(),
+            .. RealHost.HasClocks ? [SetClockAsync] : Array.Empty<Func<Task>>(),
         ];
     }
 
@@ -233,7 +233,7 @@ internal sealed class Operations
         }
     }
 
-    private async Task UntilOneHasEndedAsync(Machine machine, Machine clone)
+    private async Task UntilOneHasEndedAsync(RealHost machine, RealHost clone)
     {
         for (var clock = Stopwatch.StartNew(); !machine.HasEnded && !clone.HasEnded; )
         {
@@ -367,9 +367,9 @@ internal sealed class Operations
         }
     }
 
-    private Machine Choose() => Choose([]);
+    private RealHost Choose() => Choose([]);
 
-    private Machine Choose(List<Machine> except)
+    private RealHost Choose(List<RealHost> except)
     {
         var machines = _cluster.Machines.FindAll(machine => !except.Contains(machine));
         return machines[(int)_random.Below((ulong)machines.Count)];
@@ -390,5 +390,5 @@ internal sealed class Operations
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{_clock.Elapsed.TotalSeconds, 6:0.0} s  {what}"));
     }
 
-    private static string Names(IEnumerable<Machine> machines) => string.Join(", ", machines.Select(static machine => machine.Number));
+    private static string Names(IEnumerable<RealHost> machines) => string.Join(", ", machines.Select(static machine => machine.Number));
 }

@@ -87,7 +87,7 @@ internal static class OperatorFuzz
         );
         Console.WriteLine(
             $"machines can{(Lan.IsPossible ? "" : "not")} be cut off and filled up (root); "
-                + $"clocks can{(Machine.HasClocks ? "" : "not")} be set (faketime)"
+                + $"clocks can{(RealHost.HasClocks ? "" : "not")} be set (faketime)"
         );
         using var cluster = new Cluster(options);
         return await ReportAsync(

@@ -88,9 +88,9 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
         return _count;
     }
 
-    private static Task<string?> FinalizeAsync(Machine through) => WwCommand.RunAsync([through.Address], "upgrade", "finalize");
+    private static Task<string?> FinalizeAsync(RealHost through) => WwCommand.RunAsync([through.Address], "upgrade", "finalize");
 
-    private async Task RestartAsync(Machine machine, string[] program, int level)
+    private async Task RestartAsync(RealHost machine, string[] program, int level)
     {
         var what = program == old ? "rollback" : "upgrade";
         gaps.Enter(what);
@@ -122,7 +122,7 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
         Console.WriteLine($"{what}: level {level}, {cluster.Machines.Count(one => one.Program == old)} old nodes, all clients write");
     }
 
-    private async Task RequireRefusedAsync(Machine machine)
+    private async Task RequireRefusedAsync(RealHost machine)
     {
         gaps.Enter("late rollback");
         machine.Kill();

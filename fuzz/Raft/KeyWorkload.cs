@@ -31,7 +31,7 @@ internal sealed class KeyWorkload(IScript<MapCall<string, string>> script) : IWo
 
     public CheckResult Search() => _testimony.Search();
 
-    public IStateMachine NewMachine() => new QueueStateMachine(MemoryPayloadFiles.Tiny);
+    public IReplicatedState NewMachine() => new ReplicatedQueues(MemoryPayloadFiles.Tiny);
 
     public bool TryBegin(int client, out ClientRequest request)
     {

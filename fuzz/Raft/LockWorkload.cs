@@ -41,7 +41,7 @@ internal sealed class LockWorkload(ulong seed, int calls, int permits = 1) : IWo
 
     public bool IsDone => _hasEnded || _begun.Count >= calls;
 
-    public IStateMachine NewMachine() => new QueueStateMachine(MemoryPayloadFiles.Tiny);
+    public IReplicatedState NewMachine() => new ReplicatedQueues(MemoryPayloadFiles.Tiny);
 
     public bool TryBegin(int client, out ClientRequest request)
     {

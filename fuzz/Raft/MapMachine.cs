@@ -10,7 +10,7 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>A replicated map of numbers with get, put and compare-and-swap. Missing values are zero.</summary>
-internal sealed class MapMachine : IStateMachine
+internal sealed class MapMachine : IReplicatedState
 {
     private const int CallBytes = 2 + (2 * sizeof(long));
 

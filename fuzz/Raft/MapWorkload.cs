@@ -42,7 +42,7 @@ internal sealed class MapWorkload(IScript<MapCall<string, string>> script) : IWo
         });
     }
 
-    public IStateMachine NewMachine() => new MapMachine();
+    public IReplicatedState NewMachine() => new MapMachine();
 
     public bool TryBegin(int client, out ClientRequest request)
     {

@@ -37,7 +37,7 @@ internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
         return new(() => random.Chance(0.5) ? QueueCall<long>.Enqueue(++written) : QueueCall<long>.Dequeue());
     }
 
-    public IStateMachine NewMachine() => new QueueStateMachine(MemoryPayloadFiles.Tiny);
+    public IReplicatedState NewMachine() => new ReplicatedQueues(MemoryPayloadFiles.Tiny);
 
     public bool TryBegin(int client, out ClientRequest request)
     {

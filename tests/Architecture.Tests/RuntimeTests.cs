@@ -23,7 +23,7 @@ public class RuntimeTests
 
     [Fact]
     public void One_place_tells_the_machines_apart() =>
-        Assert.Equal(["MachineKinds"], FilesWith(@"MachineRequest\.IsIn\b").Except(["MachineServer", "MachineReplica"]));
+        Assert.Equal(["RequestTargets"], FilesWith(@"MachineRequest\.IsIn\b").Except(["MachineServer", "MachineReplica"]));
 
     /// <summary>The two others are used without a node.</summary>
     [Fact]

@@ -40,7 +40,7 @@ public sealed class QueueVerbTests
 
         public bool IsDone => calls.Count == 0;
 
-        public IStateMachine NewMachine() => new QueueStateMachine(MemoryPayloadFiles.Tiny);
+        public IReplicatedState NewMachine() => new ReplicatedQueues(MemoryPayloadFiles.Tiny);
 
         public bool TryBegin(int client, out ClientRequest request)
         {

@@ -9,7 +9,14 @@ namespace Wetware.Membership.Gossip.Broadcast;
 /// second link lazy. A node that receives a digest without the record requests the record, and makes that link eager again. A goodbye is
 /// sent like a record.
 /// </summary>
-internal sealed class BroadcastTree(GossipOptions options, MemberView view, Tombstones tombstones, Rings rings, Links links, Outbox outbox)
+internal sealed class BroadcastTree(
+    GossipOptions options,
+    MemberView view,
+    Tombstones tombstones,
+    Rings rings,
+    Links links,
+    SendQueue outbox
+)
 {
     /// <summary>
     /// The maximum number of announced records that a node waits for. Records beyond the limit are found later, when views are compared.

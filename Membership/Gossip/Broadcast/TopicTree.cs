@@ -7,7 +7,7 @@ namespace Wetware.Membership.Gossip.Broadcast;
 /// Sends the messages of topics to all members, over the same links as records. The application receives each message at most once. There
 /// is no order between publishers. If the application is too slow, the oldest messages are dropped and counted.
 /// </summary>
-internal sealed class TopicTree(GossipOptions options, Rings rings, Links links, Outbox outbox, GossipCounters counters)
+internal sealed class TopicTree(GossipOptions options, Rings rings, Links links, SendQueue outbox, GossipCounters counters)
 {
     /// <summary>
     /// How often an announced message is requested before the node gives up. Delivery is at most once, not at least once.

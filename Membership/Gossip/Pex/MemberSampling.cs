@@ -88,7 +88,7 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
             samples.Add(new Sample(Digest.Of(entry.Record), entry.Hop, isMember ? null : entry.Record));
         }
 
-        state.Outbox.Exchange(to, samples, isAnswer);
+        state.SendQueue.Exchange(to, samples, isAnswer);
     }
 
     /// <summary>
@@ -130,7 +130,7 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
         if (peer.Record.Profile.Addresses is { Length: > 0 } addresses)
         {
             var address = addresses[(int)state.Random.Below((ulong)addresses.Length)];
-            var frame = state.Outbox.Stranger(address);
+            var frame = state.SendQueue.Stranger(address);
             frame.Records.Add(own.Latest);
             frame.PullAt = 1;
         }

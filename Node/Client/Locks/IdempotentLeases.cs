@@ -86,7 +86,7 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
             _hasCreated = !reply.IsReplayed;
             if (_hasCreated)
             {
-                return ticket.At(reply.Outcomes[^1].Offset);
+                return ticket.At(reply.Outcomes[^1].Revision);
             }
 
             var first = TicketOf(reply);
@@ -158,7 +158,7 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
             name,
             Ticket.KeyOf(name, Encoding.ASCII.GetString(note[..Ticket.IdLength])),
             note[Ticket.IdLength..],
-            replayed.Outcomes[^1].Offset
+            replayed.Outcomes[^1].Revision
         )!;
     }
 

@@ -194,7 +194,7 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, Prefix);
-        return ticket.At(reply.Outcomes[^1].Offset);
+        return ticket.At(reply.Outcomes[^1].Revision);
     }
 
     private async Task<QueueAnswer> AskAsync(QueueQuery query, CancellationToken cancellationToken)

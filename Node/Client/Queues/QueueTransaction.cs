@@ -219,7 +219,7 @@ public sealed class QueueTransaction : IQueueTransaction
     /// <summary>Executes all operations, or none.</summary>
     /// <returns>The revision of the last operation, which changes a key; 0 if there was nothing to change.</returns>
     internal async ValueTask<ulong> CommitKeyAsync(CancellationToken cancellationToken) =>
-        (await CommitAllAsync(cancellationToken).ConfigureAwait(false)).Outcomes[^1].Offset;
+        (await CommitAllAsync(cancellationToken).ConfigureAwait(false)).Outcomes[^1].Revision;
 
     /// <summary>Lets further messages end as <see cref="PublishOutcome.LimitReached"/>, each by itself.</summary>
     internal QueueTransaction AsPlainPublish()

@@ -37,7 +37,7 @@ internal sealed class CrawlStore(IGroupRouter queues, Outboxes outboxes) : ICraw
         var wait = new GroupRequest(queue.Group, RequestKind.AwaitReady)
         {
             Subject = queue.Value,
-            Offset = isIdleOnly ? ReplicaQueues.IdleLane : 0,
+            WantsIdleLane = isIdleOnly,
             WaitMilliseconds = WaitMillisecondsMax,
         };
         try

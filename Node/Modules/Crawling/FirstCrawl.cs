@@ -6,7 +6,7 @@ namespace Wetware.Host.Services.Crawling;
 
 /// <summary>Notices that the cluster has, or has had, a crawl. Until then, a node needs no crawler.</summary>
 /// <param name="replica">The state of the first group.</param>
-internal sealed class FirstCrawl(QueueStateMachine replica)
+internal sealed class FirstCrawl(ReplicatedQueues replica)
 {
     private readonly TaskCompletionSource _seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly byte[] _key = Encoding.UTF8.GetBytes(CrawlNames.Last);

@@ -11,7 +11,7 @@ namespace Wetware.Host.Consensus;
 /// Delays a committed command while other threads read the data that it needs from the disk, so that the loop does not block. Owned by the
 /// loop.
 /// </summary>
-internal sealed class ApplyPrefetch(GroupId id, IStateMachine machine, ILogWriter log)
+internal sealed class ApplyPrefetch(GroupId id, IReplicatedState machine, ILogWriter log)
 {
     /// <summary>
     /// The most ticks that a command waits for its prefetch. Then commands read on the loop until the prefetch has ended, which detects a

@@ -208,7 +208,7 @@ internal static class ConsensusStore
         WriteAheadLog log,
         GroupLog group,
         MemberInfo self,
-        IStateMachine machine,
+        IReplicatedState machine,
         LogIndex index,
         Term term,
         MemberDirectory former
@@ -227,7 +227,7 @@ internal static class ConsensusStore
         GroupId group,
         SnapshotMetadata metadata,
         MemberDirectory directory,
-        IStateMachine machine
+        IReplicatedState machine
     )
     {
         using var writer = log.Snapshots.Begin(group, metadata);

@@ -14,7 +14,7 @@ namespace Wetware.Host.Consensus;
 /// </summary>
 internal sealed class Heartbeats(
     RawNode node,
-    IStateMachine machine,
+    IReplicatedState machine,
     IDiskState log,
     Members members,
     DiskReserve reserve,

@@ -58,7 +58,7 @@ internal static class Limits
     public const int EntryEffortBytes = 1 << 10;
 
     /// <summary>
-    /// The cost of one item of <see cref="StateMachines.IStateMachine.Work"/>, such as a purged message, in bytes of payload.
+    /// The cost of one item of <see cref="StateMachines.IReplicatedState.Work"/>, such as a purged message, in bytes of payload.
     /// </summary>
     public const int ItemEffortBytes = 256;
 

@@ -32,7 +32,7 @@ internal sealed class RaftGroup
     private const long NotPaused = 0;
 
     private readonly RawNode _node;
-    private readonly IStateMachine _machine;
+    private readonly IReplicatedState _machine;
     private readonly IPeerLinks _links;
     private readonly ILogWriter _log;
     private readonly GroupSettings _settings;
@@ -70,7 +70,7 @@ internal sealed class RaftGroup
     public RaftGroup(
         GroupId id,
         RawNode node,
-        IStateMachine machine,
+        IReplicatedState machine,
         MemberDirectory directory,
         IPeerLinks links,
         ILogWriter log,

@@ -10,7 +10,7 @@ namespace Wetware.Host.Consensus;
 /// <summary>Publishes the status of a group from its loop to all threads.</summary>
 // A cancelled source without a timer has no resources to release.
 #pragma warning disable CA1001
-internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machine, ILogger logger)
+internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState machine, ILogger logger)
 #pragma warning restore CA1001
 {
     // The highest index that was known to be committed when the node started. Until it is applied, the state is outdated. A new node has no
@@ -152,7 +152,14 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IStateMachine machin
         _hasToldOfRepair = node.IsRepairing;
     }
 
-    private static GroupStatus Make(GroupId id, RawNode node, IStateMachine machine, LogIndex applied, bool isReady, DigestState digests) =>
+    private static GroupStatus Make(
+        GroupId id,
+        RawNode node,
+        IReplicatedState machine,
+        LogIndex applied,
+        bool isReady,
+        DigestState digests
+    ) =>
         new()
         {
             Group = id,

@@ -6,7 +6,7 @@ using Wetware.Queue;
 namespace Wetware.Host.Modules;
 
 /// <summary>Notices that a key in this node's replica has changed. It needs no timer, so an idle cluster stays idle.</summary>
-internal sealed class KeyWatch(GroupReplica replica, QueueStateMachine machine, byte[] key)
+internal sealed class KeyWatch(GroupReplica replica, ReplicatedQueues machine, byte[] key)
 {
     private readonly ChangeSignal _changed = new();
     private ulong _revision;

@@ -70,7 +70,7 @@ public sealed class ModuleContext
 
     internal GroupRouter Router => _node.Router;
 
-    internal QueueStateMachine Replica => _node.Replica;
+    internal ReplicatedQueues Replica => _node.Replica;
 
     internal JobSupervisor Jobs => _node.Env.Jobs;
 

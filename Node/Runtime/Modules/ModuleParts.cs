@@ -17,5 +17,5 @@ internal sealed record ModuleParts(
     ILocalMember Member,
     GroupRouter Router,
     FirstGroupKeys First,
-    QueueStateMachine Replica
+    ReplicatedQueues Replica
 );

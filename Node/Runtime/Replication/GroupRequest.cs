@@ -14,7 +14,18 @@ internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, Re
     /// <summary>The number of the object that a long poll waits for, such as a queue.</summary>
     public uint Subject { get; init; }
 
+    /// <summary>In a wait for an offset: that offset.</summary>
     public ulong Offset { get; init; }
+
+    /// <summary>
+    /// In a wait for a ready message: whether only a message of a lane without a lease counts. It travels in <see cref="Offset"/>, which a
+    /// member before version 0.3.1 ignores: that member waits for any message.
+    /// </summary>
+    public bool WantsIdleLane
+    {
+        get => Offset == 1;
+        init => Offset = value ? 1UL : 0;
+    }
 
     public uint WaitMilliseconds
     {

@@ -147,7 +147,7 @@ internal sealed class GroupRouter : IGroupRouter
     }
 
     /// <summary>This node's machine for a request, if it is known that no other member should be asked first.</summary>
-    private IGroupMachine? FindHome(in GroupRequest request)
+    private IGroupService? FindHome(in GroupRequest request)
     {
         if (request.Group == GroupInfo.First)
         {

@@ -4,16 +4,16 @@ namespace Wetware.Host.Replication;
 
 /// <summary>This node's replica of a group, with its machines.</summary>
 /// <param name="Replica">Replicates the commands of both.</param>
-/// <param name="BuiltIn">Serves <see cref="MachineKind.BuiltIn"/>.</param>
-/// <param name="Application">Serves <see cref="MachineKind.Application"/>; null in the first group, where such requests are malformed.</param>
-internal sealed record LocalGroup(GroupReplica Replica, IGroupMachine BuiltIn, IGroupMachine? Application)
+/// <param name="BuiltIn">Serves <see cref="RequestTarget.BuiltIn"/>.</param>
+/// <param name="Application">Serves <see cref="RequestTarget.Application"/>; null in the first group, where such requests are malformed.</param>
+internal sealed record LocalGroup(GroupReplica Replica, IGroupService BuiltIn, IGroupService? Application)
 {
     public RaftGroup Group => Replica.Group;
 
-    public IGroupMachine MachineFor(in GroupRequest request) =>
-        Application is not null && MachineKinds.Of(request.Bytes.Span) == MachineKind.Application ? Application : BuiltIn;
+    public IGroupService MachineFor(in GroupRequest request) =>
+        Application is not null && RequestTargets.Of(request.Bytes.Span) == RequestTarget.Application ? Application : BuiltIn;
 
-    /// <inheritdoc cref="IGroupMachine.CheckpointAsync"/>
+    /// <inheritdoc cref="IGroupService.CheckpointAsync"/>
     public Task CheckpointAsync(CancellationToken stop) =>
         Task.WhenAll(BuiltIn.CheckpointAsync(stop), Application?.CheckpointAsync(stop) ?? Task.CompletedTask);
 }

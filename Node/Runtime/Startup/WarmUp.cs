@@ -34,7 +34,7 @@ internal static class WarmUp
 
     private static bool Publish()
     {
-        using var machine = new QueueStateMachine(Queue.PayloadOptions.InMemory);
+        using var machine = new ReplicatedQueues(Queue.PayloadOptions.InMemory);
         Apply(QueueCommand.RaiseLevel(Protocol.ClusterLevel.Implemented), session: 0);
         var session = Apply(QueueCommand.OpenSession, session: 0).Session;
         Apply(QueueCommand.CreateQueue("q", QueueOptions.Default), session);

@@ -206,7 +206,8 @@ internal sealed class CallTraffic(LinkCore core)
         : call.IsCanceled ? RpcException.Canceled()
         : call.SentBytesMax > FrameBytesMax ? TooLarge("the parameters of a call, in bytes,", call.SentBytesMax)
         : core.Tables.Questions.Count >= core.Options.OutstandingCallsMax ? Overloaded("too many calls wait for an answer from the peer")
-        : core.Tables.Outbox.Bytes > core.Options.SendQueueBytesMax ? Overloaded("the send queue is full, because the peer does not read")
+        : core.Tables.SendQueue.Bytes > core.Options.SendQueueBytesMax
+            ? Overloaded("the send queue is full, because the peer does not read")
         : !HasRoomFor(call.Params!.CapabilityCount) ? TooManyExports()
         : null;
 

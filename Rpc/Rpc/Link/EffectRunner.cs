@@ -137,10 +137,10 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
         var bytes = effect.Kind == EffectKind.Deliver ? ((IncomingCall)effect.Argument!).Bytes : 0;
         switch (budget.Admit(in effect, bytes))
         {
-            case Admission.Start:
+            case CallVerdict.Start:
                 Start(in effect);
                 break;
-            case Admission.Refuse:
+            case CallVerdict.Refuse:
                 ((IncomingCall)effect.Argument!).Fail(
                     new RpcException(RpcErrorType.Overloaded, "too many calls are in progress on this connection")
                 );

@@ -17,7 +17,7 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
 
     public int ReceiveThreadsMax => core.Options.ReceiveThreadsMax;
 
-    public bool HasOutgoing => core.Tables.Outbox.IsDue;
+    public bool HasOutgoing => core.Tables.SendQueue.IsDue;
 
     public void BatchStarts()
     {
@@ -97,13 +97,13 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
     {
         lock (core.Gate)
         {
-            return core.Tables.Outbox.Take(empty);
+            return core.Tables.SendQueue.Take(empty);
         }
     }
 
     public void Written(long bytes)
     {
-        core.Tables.Outbox.Written(bytes);
+        core.Tables.SendQueue.Written(bytes);
         if (core.Budget.Sent())
         {
             // Start the calls that waited for room in the send queue on the thread pool, so that this thread can continue to send.

@@ -26,32 +26,32 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
     /// <summary>
     /// Decides whether a received call starts, waits or is refused. Also used for a disembargo's ordering marker, whose size is zero.
     /// </summary>
-    public Admission Admit(in Effect effect, long bytes)
+    public CallVerdict Admit(in Effect effect, long bytes)
     {
         lock (_gate)
         {
             if (bytes > 0 && tables.HeldResultBytes > options.HeldResultBytesMax)
             {
                 _inProgress += bytes;
-                return Admission.Refuse;
+                return CallVerdict.Refuse;
             }
 
             if (_waiting.Count == 0 && !_starting && (bytes == 0 || HasRoom(bytes)))
             {
                 _inProgress += bytes;
-                return Admission.Start;
+                return CallVerdict.Start;
             }
 
             if (bytes > 0 && _waitingBytes + bytes > options.WaitingCallBytesMax)
             {
                 _inProgress += bytes;
-                return Admission.Refuse;
+                return CallVerdict.Refuse;
             }
 
             _waitingBytes += bytes;
             _waiting.Enqueue(effect);
             _waitingSizes.Enqueue(bytes);
-            return Admission.Wait;
+            return CallVerdict.Wait;
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
     {
         lock (_gate)
         {
-            if (!_waitsForRoom || _starting || tables.Outbox.Bytes > options.SendQueueBytesMax)
+            if (!_waitsForRoom || _starting || tables.SendQueue.Bytes > options.SendQueueBytesMax)
             {
                 return false;
             }
@@ -134,7 +134,7 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
 
     private bool HasRoom(long bytes)
     {
-        if (tables.Outbox.Bytes > options.SendQueueBytesMax)
+        if (tables.SendQueue.Bytes > options.SendQueueBytesMax)
         {
             _waitsForRoom = true;
             return false;

@@ -262,7 +262,7 @@ internal sealed class LinkCore : IVatLink
     public void EndIfFull()
     {
         Quota.Report(HeapBytes);
-        var bytes = Tables.Outbox.Bytes;
+        var bytes = Tables.SendQueue.Bytes;
         if (bytes > 2 * Options.SendQueueBytesMax)
         {
             Connection.End(

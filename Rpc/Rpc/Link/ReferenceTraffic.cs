@@ -122,7 +122,7 @@ internal sealed class ReferenceTraffic(LinkCore core)
         {
             if (core.Tables.Closed is null)
             {
-                core.Tables.Outbox.Add(RpcMessage.NewDisembargo(pointsBack, Wire.ReceiverLoopback, embargoId));
+                core.Tables.SendQueue.Add(RpcMessage.NewDisembargo(pointsBack, Wire.ReceiverLoopback, embargoId));
             }
         }
 

@@ -232,13 +232,13 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
     /// </summary>
     private void SendBack(RpcMessage message)
     {
-        _sentBack = tables.Outbox.IsEmpty ? 0 : _sentBack + 1;
+        _sentBack = tables.SendQueue.IsEmpty ? 0 : _sentBack + 1;
         if (_sentBack > Limits.UnsupportedMessagesMax)
         {
             throw new ProtocolException("messages that this side does not support, sent by a peer that does not read");
         }
 
-        tables.Outbox.Add(RpcMessage.NewUnimplemented(message));
+        tables.SendQueue.Add(RpcMessage.NewUnimplemented(message));
     }
 
     private ClientHook FindTarget(StructReader target, List<Effect> effects)

@@ -13,7 +13,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     public uint Bootstrap(OutgoingCall call)
     {
         var id = AddQuestion(call);
-        tables.Outbox.Add(RpcMessage.NewBootstrap(id));
+        tables.SendQueue.Add(RpcMessage.NewBootstrap(id));
         return id;
     }
 
@@ -47,7 +47,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         descriptors.Write(message, question.ParamExports, effects);
         target.HasBeenCalled = true;
         message.Seal();
-        tables.Outbox.Add(message);
+        tables.SendQueue.Add(message);
         return id;
     }
 
@@ -71,7 +71,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         Hold(call, HeapCosts.Answer + (results?.HeapBytes ?? (HeapCosts.Error + (2L * error!.Message.Length))));
         if (!call.IsOnlyPipelined)
         {
-            tables.Outbox.Add(
+            tables.SendQueue.Add(
                 call.KeepsResults
                     ? RpcMessage.NewBareReturn(call.AnswerId, Wire.ResultsSentElsewhere)
                     : RpcMessage.NewErrorReturn(call.AnswerId, error!)
@@ -85,7 +85,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         Invariant.Check(!call.IsReturned && !call.IsForgotten);
         call.IsReturned = true;
         Hold(call, HeapCosts.Answer);
-        tables.Outbox.Add(RpcMessage.NewTakeFromOther(call.AnswerId, questionId));
+        tables.SendQueue.Add(RpcMessage.NewTakeFromOther(call.AnswerId, questionId));
     }
 
     /// <summary>Answers a call that the peer finished before it was answered.</summary>
@@ -95,7 +95,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         call.IsReturned = true;
         if (!call.IsOnlyPipelined)
         {
-            tables.Outbox.Add(RpcMessage.NewBareReturn(call.AnswerId, Wire.Canceled));
+            tables.SendQueue.Add(RpcMessage.NewBareReturn(call.AnswerId, Wire.Canceled));
         }
     }
 
@@ -115,7 +115,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         if (!question.IsFinished)
         {
             question.IsFinished = true;
-            tables.Outbox.Add(RpcMessage.NewFinish(id, releaseResultCaps));
+            tables.SendQueue.Add(RpcMessage.NewFinish(id, releaseResultCaps));
         }
 
         if (isReturned)
@@ -142,7 +142,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
 
         if (import.References > 0)
         {
-            tables.Outbox.Add(RpcMessage.NewRelease(import.ImportId, import.References));
+            tables.SendQueue.Add(RpcMessage.NewRelease(import.ImportId, import.References));
             import.References = 0;
         }
     }
@@ -176,14 +176,14 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
 
         if (settled is BrokenHook { IsNull: false } broken)
         {
-            tables.Outbox.Add(RpcMessage.NewResolveError(listener.ExportId, broken.Error));
+            tables.SendQueue.Add(RpcMessage.NewResolveError(listener.ExportId, broken.Error));
             return;
         }
 
         var message = RpcMessage.NewResolve(listener.ExportId, out var descriptor);
         descriptors.Write(descriptor, settled, null, effects);
         message.Seal();
-        tables.Outbox.Add(message);
+        tables.SendQueue.Add(message);
     }
 
     /// <summary>
@@ -232,7 +232,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         {
             gate = tables.Link.NewPromise();
             var id = tables.Embargoes.Add(new Embargo(gate, target));
-            tables.Outbox.Add(RpcMessage.NewDisembargo(hook, Wire.SenderLoopback, id));
+            tables.SendQueue.Add(RpcMessage.NewDisembargo(hook, Wire.SenderLoopback, id));
             target = gate;
         }
 
@@ -260,7 +260,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
             Hold(call, HeapCosts.Answer + results.HeapBytes);
         }
 
-        tables.Outbox.Add(results.Share(), call.AnswerCanWait && tables.CanAnswersWait);
+        tables.SendQueue.Add(results.Share(), call.AnswerCanWait && tables.CanAnswersWait);
     }
 
     private void Hold(IncomingCall call, long bytes)

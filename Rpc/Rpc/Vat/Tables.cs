@@ -56,7 +56,7 @@ internal sealed class Tables(IVatLink link)
     public Stack<Question> SpareQuestions { get; } = new();
 
     /// <summary>Messages to send, in order.</summary>
-    public Outbox Outbox { get; } = new();
+    public SendQueue SendQueue { get; } = new();
 
     /// <summary>Why the protocol has ended on this connection; null while it is active.</summary>
     public CloseReason? Closed { get; set; }
@@ -64,7 +64,7 @@ internal sealed class Tables(IVatLink link)
     /// <summary>The memory of everything in the tables besides calls of the peer in progress, in bytes. Needs no lock.</summary>
     public long HeapBytes =>
         HeldResultBytes
-        + Outbox.Bytes
+        + SendQueue.Bytes
         + ((long)Exports.Count * HeapCosts.Export)
         + ((long)Embargoes.Count * HeapCosts.Embargo)
         + ((long)Questions.Count * HeapCosts.Question);

@@ -6,7 +6,7 @@ using Wetware.Queue.Applications;
 namespace Wetware.Testing.Machines;
 
 /// <summary>A user's machine on a simulated node. It runs on the loop, where a real node gives it a thread.</summary>
-internal sealed class MachineReplica(Journal journal) : IStateMachine
+internal sealed class MachineReplica(Journal journal) : IReplicatedState
 {
     private MachineCore _core = new(journal.Registration);
 

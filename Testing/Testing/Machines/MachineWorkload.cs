@@ -60,7 +60,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 
     private bool IsUpgraded => _begun >= _scenario.CallsBeforeUpgrade;
 
-    public IStateMachine NewMachine() => new MachineReplica(Journal);
+    public IReplicatedState NewMachine() => new MachineReplica(Journal);
 
     public bool TryBegin(int client, out ClientRequest request)
     {
@@ -161,11 +161,9 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
         return payload is null ? null : new(payload);
 
         byte[] Switch(int version) =>
-            new MachineRequest(
-                MachineRequestKind.Switch,
-                Number: (ulong)version,
-                Account: IsUpgraded ? FeatureLevel.MachineChecksums : 0u
-            ).Encode(name);
+            new MachineRequest(MachineRequestKind.Switch, Number: (ulong)version)
+                .WithLevel(IsUpgraded ? FeatureLevel.MachineChecksums : 0u)
+                .Encode(name);
     }
 
     private Request? Call(int number)

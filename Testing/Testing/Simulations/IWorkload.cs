@@ -18,7 +18,7 @@ internal interface IWorkload
     /// <summary>Whether all clients are done.</summary>
     bool IsDone { get; }
 
-    IStateMachine NewMachine();
+    IReplicatedState NewMachine();
 
     /// <summary>Returns a client's next request; false if there is none now.</summary>
     bool TryBegin(int client, out ClientRequest request);

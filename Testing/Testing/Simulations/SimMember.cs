@@ -14,10 +14,10 @@ namespace Wetware.Testing.Simulations;
 /// A node's member of one group, over all restarts: its core and its log (after a crash, the last ones), and a state machine that reports
 /// its input to the oracle.
 /// </summary>
-internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkload workload, SimulationOptions options) : IStateMachine
+internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkload workload, SimulationOptions options) : IReplicatedState
 {
     private readonly ArrayBufferWriter<byte> _answer = new();
-    private IStateMachine _machine = workload.NewMachine();
+    private IReplicatedState _machine = workload.NewMachine();
     private LogIndex _seenApplied;
     private MemberState _seen;
     private Term _termLed;
@@ -77,13 +77,13 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     public (Term Term, LogIndex Index) Acknowledged { get; set; }
 
     /// <summary>The cluster level of its state; null if that is not a queue machine.</summary>
-    public int? QueueLevel => (_machine as QueueStateMachine)?.Level;
+    public int? QueueLevel => (_machine as ReplicatedQueues)?.Level;
 
-    ulong IStateMachine.Digest => _machine.Digest;
+    ulong IReplicatedState.Digest => _machine.Digest;
 
-    long IStateMachine.Bytes => _machine.Bytes;
+    long IReplicatedState.Bytes => _machine.Bytes;
 
-    long IStateMachine.BytesHeld => _machine.BytesHeld;
+    long IReplicatedState.BytesHeld => _machine.BytesHeld;
 
     /// <summary>
     /// Attaches the Raft node and the log of a newly started process, and resets what was observed of the previous process.
@@ -106,7 +106,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     public void Found()
     {
         Forget();
-        (_machine as QueueStateMachine)?.Apply(new(1), time: 0, SimUpgrade.CommandFor(options.Level), _answer);
+        (_machine as ReplicatedQueues)?.Apply(new(1), time: 0, SimUpgrade.CommandFor(options.Level), _answer);
     }
 
     /// <summary>Whether the entry would survive a crash now, or is reported as lost.</summary>
@@ -230,12 +230,12 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         return configurations;
     }
 
-    ulong IStateMachine.Clock => _machine.Clock;
+    ulong IReplicatedState.Clock => _machine.Clock;
 
-    void IStateMachine.Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
-        ((IStateMachine)this).Apply(new(index, time, command.ToArray()), reply);
+    void IReplicatedState.Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
+        ((IReplicatedState)this).Apply(new(index, time, command.ToArray()), reply);
 
-    void IStateMachine.Apply(in Queue.CommittedCommand committed, IBufferWriter<byte> reply)
+    void IReplicatedState.Apply(in Queue.CommittedCommand committed, IBufferWriter<byte> reply)
     {
         var index = committed.Index;
         var command = committed.Bytes.Span;
@@ -261,11 +261,11 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     private static Queue.CommittedCommand OwnPart(in Queue.CommittedCommand command) =>
         new(command.Index, command.Time, command.Bytes[sizeof(ulong)..]) { Position = command.Position.Plus(sizeof(ulong)) };
 
-    Queue.Storage.ColdRead[] IStateMachine.Prefetch(in Queue.CommittedCommand command) => _machine.Prefetch(OwnPart(command));
+    Queue.Storage.ColdRead[] IReplicatedState.Prefetch(in Queue.CommittedCommand command) => _machine.Prefetch(OwnPart(command));
 
-    void IStateMachine.Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
+    void IReplicatedState.Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
 
-    IStateCapture IStateMachine.Capture()
+    IStateCapture IReplicatedState.Capture()
     {
         var padding = new byte[sizeof(int) + options.SnapshotPadding];
         BinaryPrimitives.WriteInt32LittleEndian(padding, options.SnapshotPadding);
@@ -273,7 +273,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         return new PaddedCapture(padding, _machine.Capture());
     }
 
-    Action IStateMachine.Load(IStoredBytes snapshot)
+    Action IReplicatedState.Load(IStoredBytes snapshot)
     {
         var padding = new byte[options.SnapshotPadding];
         snapshot.Read(sizeof(int), padding);

@@ -75,7 +75,7 @@ internal static class SimStart
 
         founders.Save(state);
         member.Found();
-        using (var capture = ((IStateMachine)member).Capture())
+        using (var capture = ((IReplicatedState)member).Capture())
         {
             capture.WriteTo(state);
         }

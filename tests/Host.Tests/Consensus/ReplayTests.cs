@@ -53,7 +53,7 @@ public sealed class ReplayTests : IMessageTransport
         const int Steps = 100;
         const int Step = 1_024;
         var queue = new QueueId(1);
-        using var machine = new QueueStateMachine(PayloadOptions.InMemory);
+        using var machine = new ReplicatedQueues(PayloadOptions.InMemory);
         var publish = QueueCommand.Transact([.. Enumerable.Repeat(QueueOperation.Enqueue(queue, default, purges ? 9_000UL : 500), Step)]);
         QueueCommand[] filling =
         [
@@ -78,7 +78,7 @@ public sealed class ReplayTests : IMessageTransport
     public void Deleted_keys_release_their_memory_within_a_minute()
     {
         const int ticksPerMinute = 60 * 20;
-        var machine = new QueueStateMachine(PayloadOptions.InMemory);
+        var machine = new ReplicatedQueues(PayloadOptions.InMemory);
         var (groups, logs, queues, group) = Restarted(machine, KeysThatAreDeleted());
         List<RaftEvent> heartbeat = [Heartbeat()];
         while (groups.Turn(logs, queues, heartbeat, isTick: false, now: 0))
@@ -103,7 +103,7 @@ public sealed class ReplayTests : IMessageTransport
     [InlineData(true)]
     public void A_group_answers_while_its_next_command_waits_for_the_disk(bool hangs)
     {
-        using var machine = new QueueStateMachine(MemoryPayloadFiles.Tiny);
+        using var machine = new ReplicatedQueues(MemoryPayloadFiles.Tiny);
         var puts = Enumerable.Range(0, 200).Select(static i => QueueOperation.Put(BitConverter.GetBytes(i * 7 % 50), new byte[50]));
         var (groups, logs, queues, group) = Restarted(machine, puts.Select(static put => Encode(QueueCommand.Transact(put))));
         groups.Turn(logs, queues, [], isTick: false, now: 0);
@@ -131,7 +131,7 @@ public sealed class ReplayTests : IMessageTransport
     public void Writes_to_an_idle_group_with_spare_memory_cause_one_snapshot_for_each_window()
     {
         const int WindowTicks = 200;
-        using var machine = new QueueStateMachine(PayloadOptions.InMemory);
+        using var machine = new ReplicatedQueues(PayloadOptions.InMemory);
         var (groups, logs, queues, group) = Restarted(machine, [Encode(QueueCommand.Tick)]);
         for (var tick = 0; tick < WindowTicks; tick++)
         {
@@ -220,7 +220,7 @@ public sealed class ReplayTests : IMessageTransport
 
     /// <summary>A node that starts with a snapshot and many committed entries after it.</summary>
     private (RaftGroups Groups, MemoryLogs Logs, PeerQueues Queues, RaftGroup Group) Restarted(
-        IStateMachine machine,
+        IReplicatedState machine,
         IEnumerable<byte[]> commands,
         int laterFrom = int.MaxValue
     )

@@ -7,7 +7,7 @@ using Wetware.Host.Consensus.StateMachines;
 namespace Wetware.Host.Tests.Consensus;
 
 /// <summary>Adds numbers, and replies with the current sum.</summary>
-internal sealed class SumMachine : IStateMachine
+internal sealed class SumMachine : IReplicatedState
 {
     private ulong _sum;
 

@@ -113,7 +113,7 @@ public sealed class StartTests : IDisposable
     [Fact]
     public void Each_level_has_the_digest_of_its_blank_state() =>
         Assert.Equal(
-            Enumerable.Range(ClusterLevel.First, ClusterLevel.Max).Select(level => QueueStateMachine.Blank(level).Digest),
+            Enumerable.Range(ClusterLevel.First, ClusterLevel.Max).Select(level => ReplicatedQueues.Blank(level).Digest),
             GroupFounding.BlankDigests.ToArray()
         );
 

@@ -67,7 +67,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
                 continue;
             }
 
-            var revision = status == QueueStatus.Ok ? command.Outcomes[^1].Offset : 0;
+            var revision = status == QueueStatus.Ok ? command.Outcomes[^1].Revision : 0;
             command.Return();
             name.Return();
             owner?.Return();

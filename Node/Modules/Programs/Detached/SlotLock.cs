@@ -123,7 +123,7 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, slot.Name);
-        _revision = reply.Outcomes[^1].Offset;
+        _revision = reply.Outcomes[^1].Revision;
         Volatile.Write(ref _sent, sent);
         _lost.CancelAfter(TimeSpan.FromTicks(Math.Max(0, Left.Ticks)));
         return true;

@@ -92,7 +92,7 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
             );
             if (HasSucceeded(reply.Status))
             {
-                return new(reply.Outcomes[^1].Offset, null, intent);
+                return new(reply.Outcomes[^1].Revision, null, intent);
             }
         }
     }

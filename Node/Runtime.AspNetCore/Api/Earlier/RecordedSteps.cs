@@ -85,7 +85,7 @@ internal static class RecordedSteps
                 if (claim.Status != QueueStatus.KeyChanged)
                 {
                     QueueFailures.ThrowUnlessOk(claim.Status, Parameter.IdempotencyKey.Name);
-                    return (new(claim.Outcomes[^1].Offset, null, intent), true);
+                    return (new(claim.Outcomes[^1].Revision, null, intent), true);
                 }
             }
             catch (WetwareException failure) when (failure.Reason is FailureReason.Exhausted or FailureReason.Storage)

@@ -13,7 +13,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// clocks. The leader proposes a command with the current date, ahead of all others, when a majority disagrees with the recorded date, or
 /// when the last command is old. Owned by the loop.
 /// </summary>
-internal sealed class DateKeeper(RawNode node, IStateMachine machine, CommandClock clock, DatePolicy policy)
+internal sealed class DateKeeper(RawNode node, IReplicatedState machine, CommandClock clock, DatePolicy policy)
 {
     /// <summary>
     /// After this long without a command, the leader records the date. Otherwise, the next command would mistake the idle time for

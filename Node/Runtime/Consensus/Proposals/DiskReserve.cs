@@ -11,7 +11,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// Decides what is still written to full disks. The rest of the current segment is a reserve for commands that remove data. Without them,
 /// the disks would stay full. Owned by the loop.
 /// </summary>
-internal sealed class DiskReserve(NodeId self, IStateMachine machine, IDiskState log, Members members)
+internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskState log, Members members)
 {
     /// <summary>Bytes that stay free for votes and terms.</summary>
     private const long VoteBytes = 256 << 10;

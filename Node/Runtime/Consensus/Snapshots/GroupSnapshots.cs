@@ -17,7 +17,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 internal sealed class GroupSnapshots(
     GroupId id,
     RawNode node,
-    IStateMachine machine,
+    IReplicatedState machine,
     MemberDirectory directory,
     ILogWriter log,
     GroupSettings settings,
@@ -39,7 +39,7 @@ internal sealed class GroupSnapshots(
 
     /// <summary>
     /// A snapshot of a shorter log than this, in bytes, counts as early: it need not be smaller than the log. See
-    /// <see cref="IStateMachine.CaptureEarly"/>.
+    /// <see cref="IReplicatedState.CaptureEarly"/>.
     /// </summary>
     private const long EarlyLogBytesMax = 8 << 20;
 

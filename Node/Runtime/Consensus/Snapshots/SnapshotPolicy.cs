@@ -52,7 +52,7 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
     /// </summary>
     public bool AllowsIdleSnapshot { get; private set; }
 
-    /// <inheritdoc cref="IStateMachine.SharedBytes"/>
+    /// <inheritdoc cref="IReplicatedState.SharedBytes"/>
     public long SharedBytes { get; set; }
 
     /// <summary>The size of the state at the last snapshot, in bytes.</summary>

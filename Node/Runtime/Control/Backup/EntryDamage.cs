@@ -23,7 +23,7 @@ internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)>
         if (
             damaged.Remains.IsConfChange
             || data.Length <= EntryHeader.Bytes
-            || MachineKinds.Of(data.Span[EntryHeader.Bytes..]) != MachineKind.BuiltIn
+            || RequestTargets.Of(data.Span[EntryHeader.Bytes..]) != RequestTarget.BuiltIn
         )
         {
             return null;

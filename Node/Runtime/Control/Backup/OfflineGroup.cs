@@ -25,7 +25,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     public GroupState State { get; } = new(payloads);
 
     /// <summary>Its queues and keys.</summary>
-    public QueueStateMachine Machine => State.Queues;
+    public ReplicatedQueues Machine => State.Queues;
 
     public MemberDirectory Members { get; } = new();
 

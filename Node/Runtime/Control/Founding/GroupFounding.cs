@@ -14,9 +14,9 @@ namespace Wetware.Host.Control.Founding;
 /// <param name="machine">Its state, which is still empty.</param>
 /// <param name="log">Its log.</param>
 /// <param name="level">The cluster level of a new group.</param>
-internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine machine, ILogWriter log, int level)
+internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState machine, ILogWriter log, int level)
 {
-    /// <summary>The digest of <see cref="QueueStateMachine.Blank"/> at each cluster level, from the first. Part of the level's format.</summary>
+    /// <summary>The digest of <see cref="ReplicatedQueues.Blank"/> at each cluster level, from the first. Part of the level's format.</summary>
     public static ReadOnlySpan<ulong> BlankDigests =>
         [
             0xc5daf82c7dfe672a,
@@ -45,7 +45,7 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IStateMachine mach
             output =>
             {
                 members.Save(output);
-                output.Write(QueueStateMachine.Blank(level).Snapshot);
+                output.Write(ReplicatedQueues.Blank(level).Snapshot);
             },
             stored => then(stored is not null && node.TryFound(stored))
         );

@@ -13,7 +13,7 @@ internal interface IReplicaHost
 
     /// <summary>Creates a group with an empty state.</summary>
     /// <param name="create">Creates it from its machine and settings.</param>
-    RaftGroup Open(Func<IStateMachine, GroupSettings, RaftGroup> create);
+    RaftGroup Open(Func<IReplicatedState, GroupSettings, RaftGroup> create);
 
     /// <summary>Frees the state of a group that has moved away.</summary>
     void Close(RaftGroup group);
@@ -22,5 +22,5 @@ internal interface IReplicaHost
     /// <param name="group">The replica.</param>
     /// <param name="unapplied">The rest of its log.</param>
     /// <param name="awaitsSplit">See <see cref="GroupPlace.AwaitsSplit"/>.</param>
-    IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied, bool awaitsSplit);
+    IReplicatedState Continue(RaftGroup group, IEnumerable<Entry> unapplied, bool awaitsSplit);
 }

@@ -21,12 +21,12 @@ namespace Wetware.Host.Control.State;
 /// <param name="heap">Learns of garbage; null outside a node.</param>
 /// <param name="catalog">The machines of the application; null for a group that does not run.</param>
 internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = null, Heap? heap = null, MachineCatalog? catalog = null)
-    : IStateMachine,
+    : IReplicatedState,
         IDisposable
 {
     private long _applicationBytes;
 
-    public QueueStateMachine Queues { get; } = new(payloads, memory, heap);
+    public ReplicatedQueues Queues { get; } = new(payloads, memory, heap);
 
     public MachineSlot Application { get; } = new(catalog);
 
@@ -62,7 +62,7 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
     public void Apply(in CommittedCommand command, IBufferWriter<byte> reply)
     {
         var bytes = command.Bytes.Span;
-        if (MachineKinds.Of(bytes) == MachineKind.Application && Level >= Protocol.FeatureLevel.Machines)
+        if (RequestTargets.Of(bytes) == RequestTarget.Application && Level >= Protocol.FeatureLevel.Machines)
         {
             Application.Append(command.Index, command.Time, bytes);
             return;
@@ -76,10 +76,10 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
     }
 
     public ColdRead[] Prefetch(in CommittedCommand command) =>
-        MachineKinds.Of(command.Bytes.Span) == MachineKind.Application ? [] : Queues.Prefetch(command);
+        RequestTargets.Of(command.Bytes.Span) == RequestTarget.Application ? [] : Queues.Prefetch(command);
 
     public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) =>
-        MachineKinds.Of(command.Span) == MachineKind.Application ? SpaceEffect.Fills : Queues.EffectOf(command);
+        RequestTargets.Of(command.Span) == RequestTarget.Application ? SpaceEffect.Fills : Queues.EffectOf(command);
 
     /// <summary>
     /// Answers a query for queues and keys. Queries for the application's machine do not come here: they run on its own thread.
@@ -116,7 +116,7 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
         };
     }
 
-    /// <inheritdoc cref="QueueStateMachine.Clear"/>
+    /// <inheritdoc cref="ReplicatedQueues.Clear"/>
     public void Clear()
     {
         Queues.Clear();

@@ -105,7 +105,7 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
 
     public RaftConfig Configure(RaftConfig config) => _configure(config);
 
-    public RaftGroup Open(Func<IStateMachine, GroupSettings, RaftGroup> create)
+    public RaftGroup Open(Func<IReplicatedState, GroupSettings, RaftGroup> create)
     {
         _count++;
         var machine = new GroupState(_payloads, Memory, _heap, Catalog);
@@ -115,7 +115,7 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
         return group;
     }
 
-    public IStateMachine Continue(RaftGroup group, IEnumerable<Entry> unapplied, bool awaitsSplit)
+    public IReplicatedState Continue(RaftGroup group, IEnumerable<Entry> unapplied, bool awaitsSplit)
     {
         var machine = _placed[group.Id].Machine;
         var reply = new ArrayBufferWriter<byte>();

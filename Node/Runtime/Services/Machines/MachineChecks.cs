@@ -272,11 +272,9 @@ internal sealed class MachineChecks : IDisposable
         !runner.IsChecked && Group.Topology is { Voters.Length: 2 } status && status.Voters.Contains(status.Node);
 
     private byte[] NewCheckpoint(MachineRunner runner) =>
-        new MachineRequest(
-            MachineRequestKind.Checkpoint,
-            Number: Abstains(runner) ? 1 : (ulong)Group.Topology.Voters.Length,
-            Account: MachineRequest.MarkOf(Group.Status.Level)
-        ).Encode();
+        new MachineRequest(MachineRequestKind.Checkpoint, Number: Abstains(runner) ? 1 : (ulong)Group.Topology.Voters.Length)
+            .WithLevel(MachineRequest.MarkOf(Group.Status.Level))
+            .Encode();
 
     private Task<Outcome> ProposeAsync(byte[] entry, CancellationToken stop) => _replica.ProposeAsync(entry, default, stop).AsTask();
 }

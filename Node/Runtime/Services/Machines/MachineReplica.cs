@@ -31,7 +31,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
     public static bool IsResponsive(IMachineState? state) =>
         state is MachineRunner { Fault: null, IsLoaded: true, IsBacklogged: false, Liveness: MachineLiveness.Current };
 
-    /// <inheritdoc cref="IGroupMachine.ServeAsync"/>
+    /// <inheritdoc cref="IGroupService.ServeAsync"/>
     public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
         var header = MachineRequest.Read(request.Bytes.Span);

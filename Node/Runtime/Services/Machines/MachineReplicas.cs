@@ -20,7 +20,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
     private readonly ConcurrentDictionary<GroupId, Hosted> _groups = new();
 
     /// <summary>Follows a replica of a placement group until it ends. Must be called on the loop.</summary>
-    public IGroupMachine Add(GroupReplica replica, MachineSlot slot)
+    public IGroupService Add(GroupReplica replica, MachineSlot slot)
     {
         var id = replica.Group.Id;
         var served = new Lazy<Served>(() => Serve(replica, slot));
@@ -64,7 +64,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
         return new(new(replica, slot, checks, others, first), upkeep, checks);
     }
 
-    private sealed record Hosted(GroupReplica Replica, MachineSlot Slot, Lazy<Served> Served, MachineConditions Conditions) : IGroupMachine
+    private sealed record Hosted(GroupReplica Replica, MachineSlot Slot, Lazy<Served> Served, MachineConditions Conditions) : IGroupService
     {
         public Served? Running => Slot.State is null ? null : Served.Value;
 

@@ -21,11 +21,11 @@ internal sealed class MachineServer(
     IGroupRouter groups,
     MachineLocator locator,
     MachineAdmin admin,
-    CommandAdmission admission,
+    CommandBudget commandBudget,
     SessionRights rights
 ) : MachineService.IServer, ILocalMachines
 {
-    private readonly CommandLimiter _limiter = admission.NewLimiter();
+    private readonly CommandLimiter _limiter = commandBudget.NewLimiter();
 
     // The name in the last call, so that the next one needs no string of its own.
     private string _lastName = "";
@@ -164,7 +164,7 @@ internal sealed class MachineServer(
                 return Outcome.Dropped("its group is being founded; see 'ww machine ls'");
             }
 
-            admission.Require(group, header.HasCommands ? MemoryAlarms.Data : MemoryAlarms.None);
+            commandBudget.Require(group, header.HasCommands ? MemoryAlarms.Data : MemoryAlarms.None);
             var placed = request with { Group = group };
             var recipient = new Recipient(reply, Resumption.Alone);
             var sending = isQuery

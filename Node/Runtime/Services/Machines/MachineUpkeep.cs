@@ -4,6 +4,7 @@ using Wetware.Host.Replication;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines;
 
@@ -155,7 +156,7 @@ internal sealed class MachineUpkeep : IDisposable
     private Task<Outcome> TickAsync(CancellationToken stop) =>
         _replica
             .ProposeAsync(
-                new MachineRequest(MachineRequestKind.Tick, Account: MachineRequest.MarkOf(Group.Status.Level)).Encode(),
+                new MachineRequest(MachineRequestKind.Tick).WithLevel(MachineRequest.MarkOf(Group.Status.Level)).Encode(),
                 default,
                 stop
             )

@@ -17,7 +17,7 @@ internal sealed class QueuesService(
     IGroupRouter queues,
     QueueDirectory homes,
     Func<Task<IEnumerable<GroupId>>> groups,
-    CommandAdmission admission,
+    CommandBudget commandBudget,
     RecurringStore recurring,
     ILogger logger
 ) : ISessionService
@@ -48,7 +48,7 @@ internal sealed class QueuesService(
                 quota
             )
             : queues;
-        var gate = new QueueGate(_names, _placed, session.Rights, admission) { ReservedKeys = session.ReservedKeys };
+        var gate = new QueueGate(_names, _placed, session.Rights, commandBudget) { ReservedKeys = session.ReservedKeys };
         var isShared = session.ReservedKeys is null && SharesIdempotencyKeys(session.Rights.Account);
         var server = new QueueServer(
             guarded,
@@ -58,7 +58,7 @@ internal sealed class QueuesService(
             _warnings,
             gate,
             new IdempotentProposals(queues, isShared ? IdempotencyKeys.Anonymous : session.Rights.Account, session.Rights.Life.Limiter),
-            admission.NewLimiter(),
+            commandBudget.NewLimiter(),
             new RecurringHandler(recurring, session.Rights),
             session.Rights
         );

@@ -98,7 +98,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
     public MemberInfo Self { get; }
 
     /// <summary>The queues and keys of the first group.</summary>
-    public QueueStateMachine Machine => States.First.Queues;
+    public ReplicatedQueues Machine => States.First.Queues;
 
     public GroupStates States { get; }
 

@@ -68,7 +68,7 @@ internal sealed class GroupLayer : IAsyncDisposable
 
         var monitor = env.Own(new ClusterMonitor(first, Surveyor, env.Jobs));
         monitor.Missing += consensus.LinkMonitor.SetMissing;
-        Admission = new(env.Options.Budget, consensus.States.Memory, monitor.AlarmsOf);
+        CommandBudget = new(env.Options.Budget, consensus.States.Memory, monitor.AlarmsOf);
         Readiness = env.Own(new ReadinessMonitor(env.Options.Machines, consensus, replication, this));
         consensus.Health.AddReports(() => monitor.Conditions.Select(one => Machines.Coverage.Explain(one)));
         consensus.Health.Add(() => _machines.IsValueCreated ? Machines.Coverage.Conditions : []);
@@ -84,7 +84,7 @@ internal sealed class GroupLayer : IAsyncDisposable
 
     public MemberHandler Members { get; }
 
-    public CommandAdmission Admission { get; }
+    public CommandBudget CommandBudget { get; }
 
     public QueueDirectory Homes { get; }
 

@@ -298,7 +298,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
                         HasTextPeerIds = session.HasTextPeerIds,
                     }
             ),
-            new QueuesService(Router, groups.Homes, groups.ListAsync, groups.Admission, _recurring, env.Logger)
+            new QueuesService(Router, groups.Homes, groups.ListAsync, groups.CommandBudget, _recurring, env.Logger)
             {
                 SharesIdempotencyKeys = SharesIdempotencyKeys,
             },
@@ -310,7 +310,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
                 Router,
                 groups.Machines.Locator,
                 groups.Machines.Admin,
-                groups.Admission,
+                groups.CommandBudget,
                 session.Rights
             )
             {

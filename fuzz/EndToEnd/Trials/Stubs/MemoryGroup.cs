@@ -11,11 +11,11 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 namespace Wetware.Fuzz.EndToEnd.Trials.Stubs;
 
 /// <summary>The real queues and keys of a group, without consensus.</summary>
-internal sealed class MemoryGroup : IGroupMachine, IQueueCommands
+internal sealed class MemoryGroup : IGroupService, IQueueCommands
 {
     private ulong _index;
 
-    public QueueStateMachine Machine { get; } = new(PayloadOptions.InMemory);
+    public ReplicatedQueues Machine { get; } = new(PayloadOptions.InMemory);
 
     /// <summary>Runs before each request, and can answer in its place.</summary>
     public Func<GroupRequest, Outcome?>? Intercept { get; set; }

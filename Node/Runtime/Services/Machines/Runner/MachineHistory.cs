@@ -91,7 +91,7 @@ internal sealed class MachineHistory(RaftLoop loop, WriteAheadLog log, GroupId g
             }
 
             var command = data[EntryHeader.Bytes..];
-            if ((MachineKinds.Of(command) == MachineKind.Application ? command.ToArray() : DateEntry.From(command)) is { } request)
+            if ((RequestTargets.Of(command) == RequestTarget.Application ? command.ToArray() : DateEntry.From(command)) is { } request)
             {
                 own.Add((entry.Index, EntryHeader.TimeOf(data), request));
             }

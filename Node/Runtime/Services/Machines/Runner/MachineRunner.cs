@@ -96,7 +96,7 @@ internal sealed class MachineRunner : IMachineState
 
     public MachineLiveness Liveness => _mailbox.Liveness;
 
-    /// <inheritdoc cref="IStateMachine.IsBacklogged"/>
+    /// <inheritdoc cref="IReplicatedState.IsBacklogged"/>
     public bool IsBacklogged => _mailbox.IsBacklogged;
 
     /// <summary>Whether the machine has loaded its snapshot, and its thread has not ended.</summary>

@@ -22,8 +22,8 @@ namespace Wetware.Host.Services.Queues.Access;
 /// <param name="names">The names of the queues in the first group, because most commands contain numbers only.</param>
 /// <param name="placed">The names of the other queues.</param>
 /// <param name="rights">The rights of the session.</param>
-/// <param name="admission">Refuses commands for which there is no memory.</param>
-internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, CommandAdmission admission)
+/// <param name="commandBudget">Refuses commands for which there is no memory.</param>
+internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, CommandBudget commandBudget)
 {
     /// <summary>Uses of one command beyond which their set is not reused, because clearing it would take long.</summary>
     private const int ReusedUsesMax = 64;
@@ -170,10 +170,10 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
 
     private void Admit(GroupId group, in CheckedCommand read, ReadOnlyMemory<byte> command)
     {
-        if (admission.HasAlarm(group))
+        if (commandBudget.HasAlarm(group))
         {
             var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
-            admission.Require(group, read.IsLease ? MemoryAlarms.Replies : adds);
+            commandBudget.Require(group, read.IsLease ? MemoryAlarms.Replies : adds);
         }
     }
 

@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Queues.Local;
 /// The requests that wait for a change of keys. A change looks up the prefixes of its key, so its cost does not depend on the number of
 /// other watchers. Safe for concurrent use.
 /// </summary>
-internal sealed class KeyWatchers(RaftLoop loop, GroupId group, QueueStateMachine state, TimeProvider time)
+internal sealed class KeyWatchers(RaftLoop loop, GroupId group, ReplicatedQueues state, TimeProvider time)
 {
     /// <summary>By the hashes of their prefixes. A collision costs only a look at the change log.</summary>
     private readonly WaiterTable<ulong> _waiters = new(time);

@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Queues.Local;
 /// The requests that wait for this replica to get a message or a change of keys. Waiting writes nothing to the log. Each wait returns false
 /// after its timeout, and throws <see cref="WetwareException"/> if the node is stopping. Safe for concurrent use.
 /// </summary>
-internal sealed class LongPolls(RaftLoop loop, GroupId group, QueueStateMachine state, TimeProvider time)
+internal sealed class LongPolls(RaftLoop loop, GroupId group, ReplicatedQueues state, TimeProvider time)
 {
     private readonly WaiterTable<QueueId> _consumers = new(time);
     private readonly WaiterTable<QueueId> _readers = new(time);

@@ -18,13 +18,8 @@ namespace Wetware.Host.Services.Queues.Local;
 /// <param name="replica">Replicates commands, and confirms reads.</param>
 /// <param name="state">The queues.</param>
 /// <param name="repair">Replaces damaged payloads.</param>
-internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine state, IPayloadRepair repair) : IGroupMachine
+internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state, IPayloadRepair repair) : IGroupService
 {
-    /// <summary>
-    /// The <see cref="GroupRequest.Offset"/> of a wait for a message in a lane without a lease. A member before version 0.3.1 waits for any message.
-    /// </summary>
-    public const ulong IdleLane = 1;
-
     /// <summary>How often all callers of <see cref="WhenChangedAsync"/> together can use the loop. On a busy node, they wait longer.</summary>
     private const int KeyChecksPerSecondMax = 1000;
 
@@ -39,7 +34,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine stat
     public RaftGroup Group => replica.Group;
 
     /// <summary>Must be used on the loop.</summary>
-    public QueueStateMachine State => state;
+    public ReplicatedQueues State => state;
 
     public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
@@ -156,7 +151,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine stat
             return request.Kind switch
             {
                 RequestKind.StaleQuery => await QueryAsync(request.Bytes, isLinear: false).WaitAsync(stop).ConfigureAwait(false),
-                RequestKind.AwaitReady when request.Offset == IdleLane => Reply(
+                RequestKind.AwaitReady when request.WantsIdleLane => Reply(
                     await _polls.AwaitIdleLaneAsync(queue, request.Wait, stop).ConfigureAwait(false)
                 ),
                 RequestKind.AwaitReady => Reply(await _polls.AwaitReadyAsync(queue, request.Wait, stop).ConfigureAwait(false)),
@@ -180,7 +175,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine stat
     private async ValueTask ReadAsync(ReadOnlyMemory<byte> query, bool isLinear, PooledBuffer answer, Resumption resumption)
     {
         var started = replica.Loop.Time.GetTimestamp();
-        var asked = Pool<MachineQuery>.Rent();
+        var asked = Pool<LoopQuery>.Rent();
         asked.Request = (state, query, answer);
         while (true)
         {
@@ -220,7 +215,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, QueueStateMachine stat
         }
     }
 
-    private Task<bool> AskLocallyAsync(MachineQuery asked) => replica.Loop.CallAsync(Group.Id, () =>
+    private Task<bool> AskLocallyAsync(LoopQuery asked) => replica.Loop.CallAsync(Group.Id, () =>
         {
             asked.Ask();
             return true;

@@ -141,7 +141,7 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
 
                 Invariant.Check(end > next);
                 next = end;
-                revision = reply.Outcomes[^1].Offset;
+                revision = reply.Outcomes[^1].Revision;
                 count = Math.Min(2 * count, QueueLimits.ScanCountMax);
             }
 

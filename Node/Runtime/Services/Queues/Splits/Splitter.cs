@@ -311,7 +311,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
         }
 
         Client.QueueFailures.ThrowUnlessOk(reply.Status, "the keys of a split");
-        _stage = reply.Outcomes[^1].Offset;
+        _stage = reply.Outcomes[^1].Revision;
         return true;
     }
 }

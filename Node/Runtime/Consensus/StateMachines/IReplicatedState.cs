@@ -8,7 +8,7 @@ namespace Wetware.Host.Consensus.StateMachines;
 /// The state machine of a Raft group. Not safe for concurrent use. Every input has a result: whatever the bytes of a command are, every
 /// replica gives the same reply and reaches the same state.
 /// </summary>
-internal interface IStateMachine
+internal interface IReplicatedState
 {
     /// <summary>A hash of the whole state. It is equal on every replica after the same index.</summary>
     ulong Digest { get; }

@@ -1,7 +1,7 @@
 namespace Wetware.Host.Replication;
 
 /// <summary>The state machines that share the log of a group.</summary>
-internal enum MachineKind
+internal enum RequestTarget
 {
     /// <summary>The machine for queues and keys, which every group has.</summary>
     BuiltIn,

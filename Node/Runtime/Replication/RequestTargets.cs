@@ -6,7 +6,8 @@ namespace Wetware.Host.Replication;
 /// Determines from its first bytes which state machine a request or an entry is for. Neither the wire format nor the log has a field for
 /// that.
 /// </summary>
-internal static class MachineKinds
+internal static class RequestTargets
 {
-    public static MachineKind Of(ReadOnlySpan<byte> bytes) => MachineRequest.IsIn(bytes) ? MachineKind.Application : MachineKind.BuiltIn;
+    public static RequestTarget Of(ReadOnlySpan<byte> bytes) =>
+        MachineRequest.IsIn(bytes) ? RequestTarget.Application : RequestTarget.BuiltIn;
 }

@@ -6,7 +6,7 @@ using Wetware.Queue.Storage;
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>A query on its way to the loop, which writes the answer to the caller's buffer. Reused.</summary>
-internal sealed class MachineQuery
+internal sealed class LoopQuery
 {
     /// <summary>
     /// The most background disk reads for one query. Each restarts the query, so after this many, the machine reads the rest itself.
@@ -16,12 +16,12 @@ internal sealed class MachineQuery
     private readonly List<ColdRead> _fetched = [];
     private bool _mayWait;
 
-    public MachineQuery() => Ask = Answer;
+    public LoopQuery() => Ask = Answer;
 
     /// <summary>Answers the query from the current state. Must be called on the loop.</summary>
     public Action Ask { get; }
 
-    public (QueueStateMachine Machine, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
+    public (ReplicatedQueues Machine, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
 
     /// <summary>The payload because of which there is no answer; null if there is one.</summary>
     public DamagedPayload? Damaged { get; private set; }
@@ -49,7 +49,7 @@ internal sealed class MachineQuery
         _fetched.Clear();
         _mayWait = false;
         Request = default;
-        Pool<MachineQuery>.Return(this);
+        Pool<LoopQuery>.Return(this);
     }
 
     private void Answer()

@@ -4,7 +4,7 @@ using Wetware.Protocol;
 namespace Wetware.Host.Replication;
 
 /// <summary>Serves the requests for one state machine of a group, through this node's replica. Safe for concurrent use.</summary>
-internal interface IGroupMachine
+internal interface IGroupService
 {
     /// <summary>Whether it is stopped, slow or doubtful, so that other members should be asked first.</summary>
     bool IsDown => false;

@@ -4,7 +4,7 @@ using Wetware.Rpc.Transport;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>The queue of outgoing messages, and the memory that it takes.</summary>
-internal sealed class Outbox
+internal sealed class SendQueue
 {
     private List<FramedMessage> _filling = new(64);
     private int _count;

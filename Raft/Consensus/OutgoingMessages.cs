@@ -6,7 +6,7 @@ namespace Wetware.Raft.Consensus;
 /// Messages that wait for the next Ready, with their entries. A node fills one outbox while the caller's Ready shows another. The two are
 /// swapped when a Ready is filled, so nothing is copied.
 /// </summary>
-internal sealed class Outbox
+internal sealed class OutgoingMessages
 {
     private readonly MessageList _messages = new();
     private readonly MessageList _afterAppend = new();

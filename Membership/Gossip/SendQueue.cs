@@ -8,7 +8,7 @@ namespace Wetware.Membership.Gossip;
 /// Collects outgoing data for each member into few frames. Urgent data is sent after the current event. The rest waits for the next tick,
 /// to share a frame.
 /// </summary>
-internal sealed class Outbox(ulong self, GossipOptions options)
+internal sealed class SendQueue(ulong self, GossipOptions options)
 {
     /// <summary>The size that a record adds to a frame in bytes, besides its envelope.</summary>
     private const int RecordOverhead = 8;

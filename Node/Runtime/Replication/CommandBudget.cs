@@ -8,7 +8,7 @@ namespace Wetware.Host.Replication;
 /// <param name="budget">The memory of the node.</param>
 /// <param name="memory">Explains an alarm of this node.</param>
 /// <param name="alarms">Returns what a member of a group has no more memory for.</param>
-internal sealed class CommandAdmission(MemoryBudget budget, StateMemory memory, Func<Core.GroupId, MemoryAlarms> alarms)
+internal sealed class CommandBudget(MemoryBudget budget, StateMemory memory, Func<Core.GroupId, MemoryAlarms> alarms)
 {
     private readonly FairSemaphore<CommandLimiter> _commandBytes = CommandLimiter.NewShared(budget);
 

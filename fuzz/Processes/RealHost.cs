@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Wetware.Fuzz.Processes;
 
 /// <summary>A machine that runs <c>ww start</c>, with its own disk and clock. Its methods cause faults.</summary>
-internal sealed class Machine : IDisposable
+internal sealed class RealHost : IDisposable
 {
     private const string Faketime = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
     private const int DiskBytes = 800 << 20;
@@ -25,7 +25,7 @@ internal sealed class Machine : IDisposable
     /// <param name="lan">The network; null if all machines share that of the host.</param>
     /// <param name="options">Further options of its node.</param>
     /// <param name="hasSmallDisk">Whether it has a small disk in memory, if the system allows it.</param>
-    public Machine(int number, string folder, Lan? lan, string[] options, bool hasSmallDisk)
+    public RealHost(int number, string folder, Lan? lan, string[] options, bool hasSmallDisk)
     {
         (Number, _options) = (number, options);
         _home = Path.Combine(folder, number.ToString(CultureInfo.InvariantCulture));
@@ -193,7 +193,7 @@ internal sealed class Machine : IDisposable
     }
 
     /// <summary>Copies its disk to another machine. Both must be stopped.</summary>
-    public void CloneTo(Machine other) => Shell.Run("cp", "-a", "--sparse=always", Data, other.Data);
+    public void CloneTo(RealHost other) => Shell.Run("cp", "-a", "--sparse=always", Data, other.Data);
 
     /// <summary>Whether its node has ended by itself.</summary>
     public bool HasEnded => _process is { HasExited: true };

@@ -1,7 +1,7 @@
 namespace Wetware.Rpc.Link;
 
 /// <summary>The decision about a received call.</summary>
-internal enum Admission
+internal enum CallVerdict
 {
     /// <summary>The call starts now.</summary>
     Start,

@@ -14,7 +14,9 @@ namespace Wetware.Host.Services.Queues.Local;
 /// <param name="payloads">Where the machine stores the payloads of its messages.</param>
 /// <param name="memory">Is charged for the state; null outside a node.</param>
 /// <param name="heap">Learns of garbage; null outside a node.</param>
-internal sealed class QueueStateMachine(PayloadOptions payloads, StateMemory? memory = null, Heap? heap = null) : IStateMachine, IDisposable
+internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? memory = null, Heap? heap = null)
+    : IReplicatedState,
+        IDisposable
 {
     /// <summary>Calls of <see cref="Compact"/> without a command, about one for each tick, after which spare memory is released.</summary>
     private const int IdleCallsMax = 100;
