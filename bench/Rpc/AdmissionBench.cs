@@ -3,7 +3,6 @@ using Wetware.Host.Platform.Budget;
 using Wetware.Host.Platform.Net;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
-using Limits = Wetware.Host.Platform.Net.Limits;
 
 namespace Wetware.Bench.Rpc;
 

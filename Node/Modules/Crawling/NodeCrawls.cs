@@ -3,7 +3,6 @@ using Wetware.Client;
 using Wetware.Host.Modules;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Sessions;
-using Wetware.Host.Startup.Telemetry;
 
 namespace Wetware.Host.Services.Crawling;
 

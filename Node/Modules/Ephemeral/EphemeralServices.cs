@@ -8,7 +8,6 @@ using Wetware.Host.Services.Channels;
 using Wetware.Host.Services.PubSub;
 using Wetware.Host.Services.Registry;
 using Wetware.Host.Sessions;
-using Wetware.Host.Startup.Telemetry;
 
 namespace Wetware.Host.Services;
 

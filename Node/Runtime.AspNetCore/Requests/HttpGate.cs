@@ -2,7 +2,6 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Wetware.Core;
-using Wetware.Host;
 using Wetware.Host.Sessions;
 using Wetware.Host.Startup;
 using Wetware.Protocol.Crawls;

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Wetware.Client;
 using Wetware.Host.Sessions;
-using Wetware.Host.Startup.Telemetry;
 
 namespace Wetware.Host.Modules;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Wetware.Core;
-using Wetware.Host.Control.Placement;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Replication;

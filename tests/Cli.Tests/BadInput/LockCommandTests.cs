@@ -89,8 +89,8 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
     public async Task A_step_in_the_background_with_a_process_group_of_its_own_keeps_the_lock()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux lists the orphans");
-        const string Script = "set -m; sleep 100 > /dev/null 2>&1 & echo left $!";
-        using var holder = new WwWatch(["lock", "orphan", .. Join, "--", "bash", "-c", Script]);
+        const string Step = "set -m; sleep 100 > /dev/null 2>&1 & echo left $!";
+        using var holder = new WwWatch(["lock", "orphan", .. Join, "--", "bash", "-c", Step]);
         var left = (await holder.SaysAsync("left", ""))[5..];
         await holder.Error.FirstAsync(
             line => line.Contains($"stays held for its processes: {left} (", StringComparison.Ordinal),
@@ -99,7 +99,7 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
         Signals.Send("TERM", int.Parse(left, System.Globalization.CultureInfo.InvariantCulture));
         Assert.Equal(0, await holder.EndAsync());
 
-        var stopped = (await Ww.RunAsync(["lock", "orphan", "--leftovers", "stop", .. Join, "--", "bash", "-c", Script])).Succeeded();
+        var stopped = (await Ww.RunAsync(["lock", "orphan", "--leftovers", "stop", .. Join, "--", "bash", "-c", Step])).Succeeded();
         Assert.False(Directory.Exists($"/proc/{stopped.OutputLines[0][5..]}"));
     }
 

@@ -155,7 +155,7 @@ public sealed class SharedStateTests
     {
         CheckOf(typeof(StaticConstants)).Probe();
 
-        Assert.False(StaticConstants.HasSeenChange);
+        Assert.Equal((false, 0), (StaticConstants.HasSeenChange, StaticConstants.Loads));
     }
 
     private static SharedStateCheck CheckOf(Type machine)
@@ -248,7 +248,8 @@ public sealed class SharedStateTests
         private static readonly List<string> s_hidden = [];
         private static readonly List<string> s_scratch = [];
         private static string[]? s_columns;
-        private static int s_loads;
+
+        public static int Loads { get; private set; }
 
         public static bool HasSeenChange { get; private set; }
 
@@ -264,7 +265,7 @@ public sealed class SharedStateTests
 
         public override void Load(Stream input, int version)
         {
-            s_loads++;
+            Loads++;
             s_scratch.AddRange(Columns.Except(s_hidden));
             s_scratch.Clear();
         }

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Sessions;
 using Wetware.Host.Startup;

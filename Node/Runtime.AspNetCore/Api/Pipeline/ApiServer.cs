@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Requests;
 using Wetware.Core;
-using Wetware.Host;
 using Wetware.Host.Platform.Net;
 using Wetware.Host.Sessions;
 using Wetware.Host.Startup;

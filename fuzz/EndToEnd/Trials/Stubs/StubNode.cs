@@ -6,7 +6,6 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Control.Members;
-using Wetware.Host.Control.Placement;
 using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Rpc;
