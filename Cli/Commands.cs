@@ -132,7 +132,10 @@ internal static class Commands
         }
     }
 
-    /// <summary>Creates only the command that the first argument names, if it names one. All of them would slow down each start.</summary>
+    /// <summary>
+    /// Builds the root command. If the first argument names a command, only that one is created, because creating all would slow down each
+    /// start.
+    /// </summary>
     private static RootCommand Root(string[] args, Func<Completion> completion)
     {
         var (root, all) = (new RootCommand(Description) { Completion.FileOption }, All(completion));
@@ -149,7 +152,10 @@ internal static class Commands
         return root;
     }
 
-    /// <summary>A validator throws if it reads a value that could not be parsed. That is an error of usage, and no bug.</summary>
+    /// <summary>
+    /// Makes all validators report a value that could not be parsed as a usage error. Reading such a value throws, which would look like a
+    /// bug.
+    /// </summary>
     private static void Guard(Command command)
     {
         Guard(command.Validators);
@@ -244,6 +250,6 @@ internal static class Commands
     /// <param name="Task">Its heading in the top help.</param>
     /// <param name="Word">Its name, or a shorter alias.</param>
     /// <param name="Create">Creates it.</param>
-    /// <param name="NeedsAll">Whether it describes the others.</param>
+    /// <param name="NeedsAll">Whether it needs all other commands to be created, because it describes them.</param>
     private sealed record Entry(string Task, string Word, Func<Command> Create, bool NeedsAll = false);
 }

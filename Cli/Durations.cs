@@ -17,7 +17,10 @@ internal static class Durations
             CustomParser = result => Parse(name, result) ?? default,
         };
 
-    /// <summary>An option for a limit. Zero stands for none, so a user who enters it would get the opposite.</summary>
+    /// <summary>
+    /// An option for a time limit, which must be at least 1 ms. Internally, zero means no limit, the opposite of what a user who enters 0
+    /// expects.
+    /// </summary>
     public static Option<TimeSpan> Limit(string name, string description)
     {
         var option = Option(name, description);
@@ -43,7 +46,7 @@ internal static class Durations
             CustomParser = result => Parse(name, result)?.TotalSeconds,
         };
 
-    /// <summary>An option for a date, or for the time that has passed since it.</summary>
+    /// <summary>An option for a point in time, given as a date or as a duration before now, such as 5m.</summary>
     public static Option<DateTimeOffset?> Moment(string name, string description) =>
         new(name)
         {

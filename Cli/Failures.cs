@@ -41,7 +41,10 @@ internal static class Failures
             _ => ExitCode.Failure,
         };
 
-    /// <summary>A missing answer does not say whether the node, the quorum or something else is gone, so this asks the node.</summary>
+    /// <summary>
+    /// Chooses the exit code after a request got no answer. It connects again and reads the status, to tell a lost node from a lost quorum
+    /// or another failure.
+    /// </summary>
     private static async Task<int> DiagnoseAsync(Connector connector)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(3));

@@ -2,7 +2,7 @@ using System.CommandLine.Parsing;
 
 namespace Wetware.Cli;
 
-/// <summary>Checks the input files of a command first, so that a missing one does not hide behind a failure to connect.</summary>
+/// <summary>Checks the input files of a command first, so that a missing file is reported even if no node can be reached.</summary>
 internal static class InputFiles
 {
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>

@@ -4,7 +4,7 @@ namespace Wetware.Cli;
 
 /// <summary>
 /// Converts the first SIGINT or SIGTERM to a cancellation. It is active before the command starts, so that no signal is missed. A second
-/// signal ends the process at once. So does a command that is blocked in a read or write, or that does not stop in time.
+/// signal ends the process at once. The process is also ended if the command stays blocked in a read or write, or does not stop in time.
 /// </summary>
 internal sealed class Interruption : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class Interruption : IDisposable
     /// <summary>The time for a client to ack what it has printed, and to store its position.</summary>
     private const int ClientSecondsMax = 10;
 
-    /// <summary>The number of blocking calls in progress, and of those that have ended.</summary>
+    /// <summary>The number of blocking calls in progress. The next field counts those that have ended.</summary>
     private static int s_blocked;
     private static int s_ended;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Cli;
 
-/// <summary>The log messages of the command besides those of its node. Event ids are unique together with the host's.</summary>
+/// <summary>The log messages of ww itself, apart from those of its node. Their event ids do not overlap with the node's.</summary>
 internal static partial class Log
 {
     [LoggerMessage(90, LogLevel.Information, "exporting {Signal} to {Endpoint}")]

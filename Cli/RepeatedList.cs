@@ -32,7 +32,10 @@ internal static class RepeatedList
 
     public static bool IsAsked(ParseResult parsed) => parsed.GetResult(s_watch) is { Implicit: false } && parsed.GetValue(s_watch);
 
-    /// <summary>Repeats a command. People watch for outages, so only a first run with another failure ends the watch.</summary>
+    /// <summary>
+    /// Repeats a command every second. An outage does not end the watch, because people watch for outages. Another kind of failure ends it
+    /// only in the first run.
+    /// </summary>
     public static async Task<int> RunAsync(Func<Task<int>> run, CancellationToken stop)
     {
         (string Output, string Error)? shown = null;

@@ -106,7 +106,10 @@ internal static class SharedOptions
             },
         };
 
-    /// <summary>The placement group of a command, under its name and under the hidden <c>--group</c>.</summary>
+    /// <summary>
+    /// The option <c>--placement-group</c>, with the hidden alias <c>--group</c>. A placement group is a shard: a Raft group with its own
+    /// queues and keys.
+    /// </summary>
     public static Option<ulong> PlacementGroup(string description = "The placement group. Each has its own keys.")
     {
         var option = new Option<ulong>("--placement-group")
@@ -160,7 +163,7 @@ internal static class SharedOptions
             }
         });
 
-    /// <summary>An option for a count or a size. Its default of zero stands for none, so a user cannot enter zero.</summary>
+    /// <summary>An option for a limit on a count or a size. Its default of zero means no limit, so a user cannot enter zero.</summary>
     public static Option<ulong> Limit(string name, string description, string unit, params string[] aliases) =>
         new(name, aliases)
         {

@@ -66,7 +66,7 @@ internal static class UsageError
             _ => WithoutType(error.Message),
         };
 
-    /// <summary>A shell variable that is not set becomes an empty argument.</summary>
+    /// <summary>Whether a name argument is empty, as happens if a shell variable is not set.</summary>
     private static bool IsEmptyName(ArgumentResult result) =>
         result is { Argument.Name: "queue" or "key" or "member" or "file", Tokens: [{ Value: "" }] };
 

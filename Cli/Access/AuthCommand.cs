@@ -192,7 +192,10 @@ internal static class AuthCommand
         }
     }
 
-    /// <summary>A new certificate ends no earlier one, lifts no revocation, and does not lead into the account of another peer.</summary>
+    /// <summary>
+    /// Checks the peer against the ledger. A new certificate does not replace earlier ones or lift a revocation, and must not go to a peer
+    /// whose account number equals that of another known peer.
+    /// </summary>
     private static void CheckEarlier(AuthorityLedger ledger, PeerId peer, string[] roles, DateTimeOffset end)
     {
         if (ledger.IsRevoked(peer))

@@ -8,8 +8,9 @@ using Wetware.Core.Identity;
 namespace Wetware.Cli.Access;
 
 /// <summary>
-/// The statements that an authority has signed, in a file next to its key (authority.issued for authority.pem): one line for each
-/// certificate, one for each revocation, and one for each peer of the key before it. One with the id of the key says that it was replaced.
+/// Records what a cluster's certificate authority has signed, in a file next to its key (authority.issued for authority.pem). The file has
+/// one line for each certificate, each revocation, and each peer inherited from the previous key. A line with the key's own id marks the
+/// key as replaced.
 /// </summary>
 /// <param name="key">The file of the key.</param>
 internal sealed class AuthorityLedger(string key)
@@ -28,7 +29,10 @@ internal sealed class AuthorityLedger(string key)
     public void Add(IEnumerable<MembershipCertificate> certificates) =>
         Append(certificates.Select(static one => Line(one.Peer, one.End, one.Roles)));
 
-    /// <summary>Records a revocation. If it ends an earlier key whose ledger is in the same folder, that one records it too.</summary>
+    /// <summary>
+    /// Records a revocation. If the revoked id is that of a replaced authority key whose ledger is in the same folder, records it in that
+    /// ledger too.
+    /// </summary>
     public void Revoke(PeerId peer)
     {
         var neighbours = Directory
@@ -55,7 +59,7 @@ internal sealed class AuthorityLedger(string key)
 
     public bool IsRevoked(PeerId peer) => RevokedPeers().Contains(peer.ToString());
 
-    /// <summary>The peers that this key or one before it has let in, with the roles that each got last.</summary>
+    /// <summary>The peers that this key or an earlier key has certified, each with its most recently granted roles.</summary>
     public Dictionary<string, string[]> Roles() =>
         Lines()
             .Where(static line => line.Length == 3)
@@ -71,7 +75,9 @@ internal sealed class AuthorityLedger(string key)
                 .Select(static one => $"{one.Key} {Inherited} {string.Join(',', one.Value)}"),
         ]);
 
-    /// <summary>For each peer and its roles, the certificate that ends last. They are in the order of their first ones.</summary>
+    /// <summary>
+    /// The latest expiry for each combination of peer and roles, in the order in which the combinations were first certified.
+    /// </summary>
     public IEnumerable<(string Peer, string State, DateTimeOffset End, string Roles)> Read(DateTimeOffset now)
     {
         var revoked = RevokedPeers();
@@ -106,7 +112,7 @@ internal sealed class AuthorityLedger(string key)
 
     private string? ReplacedKey() => Array.Find(Lines(), static line => line is [_, Replaced])?[0];
 
-    /// <summary>The ledger of another user's key can be in the same folder.</summary>
+    /// <summary>Whether this user may write the ledger. The folder can also contain the ledger of another user's key.</summary>
     private bool IsWritable()
     {
         try

@@ -2,14 +2,16 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Access;
 
-/// <summary>A peer id, or the name by which conditions call a member. It takes no prefix, because a revocation is permanent.</summary>
+/// <summary>
+/// A peer id, or a member's short name as health reports print it. A prefix is not accepted, because a revocation is permanent.
+/// </summary>
 internal readonly record struct NamedPeer(PeerId Peer, string Text)
 {
     private const int NameLength = 10;
 
     public bool IsMember => Peer.IsNone;
 
-    /// <exception cref="CommandException">The text is neither.</exception>
+    /// <exception cref="CommandException">The text is neither a peer id nor a short name.</exception>
     public static NamedPeer Parse(string text) =>
         PeerId.TryParse(text, out var peer) ? new(peer, text)
         : text.Length == NameLength && text.All(char.IsAsciiHexDigit) ? new(PeerId.None, text)

@@ -70,7 +70,9 @@ internal static class RenewCommand
         return command;
     }
 
-    /// <summary>The ledger gets each certificate that a node may have taken, also after a timeout.</summary>
+    /// <summary>
+    /// Records the certificates in the ledger unless the node denied the request. After a timeout, the node may still have stored them.
+    /// </summary>
     private static async Task<T> RecordAsync<T>(AuthorityLedger ledger, List<MembershipCertificate> signed, Task<T> delivery)
     {
         await ((Task)delivery).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -82,7 +84,10 @@ internal static class RenewCommand
         return await delivery.ConfigureAwait(false);
     }
 
-    /// <summary>An expired client may have been left to expire, so it must be named.</summary>
+    /// <summary>
+    /// Selects the peers to renew. A client with an expired certificate is selected only by name, because it may have been left to expire
+    /// on purpose.
+    /// </summary>
     private static List<CertificateHolder> Choose(List<CertificateHolder> holders, PeerId[] named, bool hasClients, DateTimeOffset now) =>
         [
             .. named

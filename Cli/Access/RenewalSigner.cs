@@ -5,8 +5,9 @@ using Wetware.Core.Identity;
 namespace Wetware.Cli.Access;
 
 /// <summary>
-/// Signs certificates for the peers that a node lists, if the authority has let them in before. A node's word is no proof, and neither is
-/// the signature of an earlier key: a thief of that key could have made an operator, who would then survive the rotation.
+/// Signs new certificates for the peers that a node lists, but only for those in the authority's ledger. Neither the node's list nor a
+/// signature of an earlier key is trusted: a thief of that key could have issued an operator's certificate, which would then survive the
+/// key rotation.
 /// </summary>
 /// <param name="authority">The key.</param>
 /// <param name="ns">The cluster's name.</param>

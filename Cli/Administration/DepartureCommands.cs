@@ -140,7 +140,10 @@ internal static class DepartureCommands
         });
     }
 
-    /// <summary>A real order waits through an election, and its result names what has not moved.</summary>
+    /// <summary>
+    /// Returns the effects to show before a drain. A real drain waits through an election and reports what has not moved. So unless this is
+    /// a dry run, a transient failure is only a warning, and the effects of kind NotMoved are left out.
+    /// </summary>
     private static async Task<Assessment> PlanAsync(Task<Assessment> assessing, bool isDry)
     {
         try

@@ -107,7 +107,7 @@ internal static class MemberCommand
                 Console.WriteLine("  " + Printable.Of(risk.Message));
             }
 
-            // The critical ones are among the risks.
+            // Print only the effects that are not critical. The critical ones are reported as risks.
             foreach (var effect in check.Assessment.Effects.Where(static effect => effect.Severity < ConditionSeverity.Critical))
             {
                 Console.WriteLine("  " + ChangeOptions.Line(effect));

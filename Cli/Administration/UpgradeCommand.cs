@@ -6,7 +6,10 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Cli.Administration;
 
-/// <summary><c>ww upgrade</c>: shows the cluster level, and raises it after all nodes run a new release.</summary>
+/// <summary>
+/// <c>ww upgrade</c>: shows the cluster level (the version of the replicated behaviour and data format), and raises it after all nodes run
+/// a new release.
+/// </summary>
 internal static class UpgradeCommand
 {
     public static Command Create() =>

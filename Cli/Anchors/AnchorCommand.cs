@@ -8,7 +8,9 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Anchors;
 
-/// <summary><c>ww anchor</c>: reads and writes the shared registers of the nodes.</summary>
+/// <summary>
+/// <c>ww anchor</c>: reads and writes anchors, which are named slots in a node's memory that the whole cluster can reach by path.
+/// </summary>
 internal static class AnchorCommand
 {
     public static Command Create() =>
@@ -117,7 +119,7 @@ internal static class AnchorCommand
     private static Argument<string> Path() =>
         new("path") { Description = "Such as /<node>/some/name, with a node's name or peer id from 'ww ls'." };
 
-    /// <summary>The timeout applies to the whole work.</summary>
+    /// <summary>Adds the connection options to a command. The timeout limits the whole command, not each request.</summary>
     private static Command Connected(Command command, Func<ParseResult, AnchorClient, CancellationToken, Task<int>> run) =>
         ConnectOptions.ConnectedWithExitCode(command, (parsed, client, timeout, stop) =>
             RequestTimeout.WithinAsync(timeout, limit => run(parsed, client.Session.Anchors, limit), stop)

@@ -7,7 +7,9 @@ using Wetware.Client;
 
 namespace Wetware.Cli.Anchors;
 
-/// <summary><c>ww channel</c>: creates channels at anchors, sends to them and receives from them.</summary>
+/// <summary>
+/// <c>ww channel</c>: creates channels at anchors (named slots in a node's memory), sends to them and receives from them.
+/// </summary>
 internal static class ChannelCommand
 {
     public static Command Create()

@@ -15,7 +15,7 @@ internal static class BackupCommand
     private const int PiecesAhead = 8;
     private const int AttemptsMax = 5;
 
-    // The node stores its state first. It has a shorter timeout of its own.
+    // How long to wait while the node writes its state to disk, before it sends any bytes. The node's own timeout for that is shorter.
     private static readonly TimeSpan s_storing = TimeSpan.FromMinutes(11);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(0.5);
 

@@ -5,13 +5,13 @@ namespace Wetware.Cli.Backups;
 /// <summary>Where a backup is written.</summary>
 internal interface IBackupTarget : IDisposable
 {
-    /// <summary>The backup of which it has a part; zero if there is none.</summary>
+    /// <summary>The id of the backup that is partly written to this target; zero if there is none.</summary>
     ulong Id { get; }
 
-    /// <summary>Whether another backup can replace that part.</summary>
+    /// <summary>Whether the partly written backup can be discarded, so that another one can be written instead.</summary>
     bool CanRewind { get; }
 
-    /// <summary>How a user continues after the command has ended.</summary>
+    /// <summary>Tells the user how to resume an interrupted backup.</summary>
     string Advice { get; }
 
     /// <summary>Starts or continues a backup.</summary>

@@ -30,7 +30,7 @@ internal sealed class ChangeOptions
         }
     }
 
-    /// <summary>The kind of critical effects that the flag does not override; null for none.</summary>
+    /// <summary>The kind of critical effect that refuses the change even with the confirmation flag; null for none.</summary>
     public EffectKind? Forbids { get; init; }
 
     public static ConfirmationFlag Force(string what) => new($"Do it even if {what}.", "--force");
@@ -46,7 +46,10 @@ internal sealed class ChangeOptions
     public MemberClient MembersOf(ParseResult parsed, WetwareSession session) =>
         IsConfirmed(parsed) ? session.Members.Forced : session.Members;
 
-    /// <summary>Shows the effects of a change that the node refuses by itself if it is dangerous.</summary>
+    /// <summary>
+    /// Shows the effects of a change that the node itself refuses if it is dangerous. A dangerous, unconfirmed change is sent without
+    /// showing them, so that the node reports the refusal.
+    /// </summary>
     /// <returns>Whether to send the change.</returns>
     public async Task<bool> ShowAsync(ParseResult parsed, Task<Assessment> assessing)
     {
@@ -54,7 +57,7 @@ internal sealed class ChangeOptions
         return (assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed)) || Show(parsed, assessment);
     }
 
-    /// <summary>Assesses only for a dry run, so that the deletion itself needs no right to read.</summary>
+    /// <summary>Shows the effects of a deletion only in a dry run, so that a real deletion needs no right to read.</summary>
     /// <returns>Whether to send the change.</returns>
     public async Task<bool> ShowIfDryAsync(
         ParseResult parsed,
@@ -67,7 +70,9 @@ internal sealed class ChangeOptions
     public async Task<bool> RequireAsync(ParseResult parsed, Task<Assessment> assessing) =>
         Require(parsed, await AwaitAsync(parsed, assessing));
 
-    /// <summary>Shows the effects of a change that the node would not refuse, because deleting is all that it does.</summary>
+    /// <summary>
+    /// Shows the effects of a deletion, and requires the confirmation flag if one is critical. The node makes no such check for a deletion.
+    /// </summary>
     /// <returns>Whether to send the change.</returns>
     /// <exception cref="CommandException">An effect is critical, and not confirmed.</exception>
     public bool Require(ParseResult parsed, Assessment assessment)
@@ -86,11 +91,14 @@ internal sealed class ChangeOptions
             throw new CommandException(Printable.Of(string.Join("; ", parts.Where(static part => part.Length > 0))));
         }
 
-        // The confirmation of a deletion says that its loss is known.
+        // Do not print the effects of a real deletion into a script's log: by confirming, the user has accepted the loss.
         return Show(parsed, IsDry(parsed) || !Console.IsErrorRedirected ? assessment : new([]));
     }
 
-    /// <summary>Prints a dry run. Before a real one, a terminal gets all effects, and the log of a script only those that need attention.</summary>
+    /// <summary>
+    /// Prints the effects. In a dry run, it prints all of them. Before a real change, it prints all on a terminal, and otherwise only those
+    /// that need attention.
+    /// </summary>
     /// <returns>Whether to make the change.</returns>
     public bool Show(ParseResult parsed, Assessment assessment)
     {

@@ -7,8 +7,8 @@ using Wetware.Host.Platform.Settings;
 namespace Wetware.Cli.Configuration;
 
 /// <summary>
-/// Completes a command line with options from the environment, and then from the file of <c>--config</c>. They are parsed like options on
-/// the command line, so that all options are checked in one place.
+/// Fills the options that a command line leaves unset from the environment, and then from the file of <c>--config</c>. They are parsed like
+/// options on the command line, so that all options are checked in one place.
 /// </summary>
 internal sealed class Completion
 {
@@ -41,7 +41,7 @@ internal sealed class Completion
             Recursive = true,
         };
 
-    /// <summary>A file with any options and the argument of its command.</summary>
+    /// <summary>The option that names a TOML file with the command's options and its argument.</summary>
     public static Option<string?> SpecOption { get; } =
         new("--spec")
         {
@@ -61,8 +61,8 @@ internal sealed class Completion
             configurable().Where(static option => !option.Hidden).Select(Name).ToHashSet(StringComparer.Ordinal)
         );
         var path = parsed.GetValue(FileOption) ?? ProcessText.Variable(Variable(Name(FileOption)));
-        // A context on the command line overrides the environment. Otherwise, a forgotten variable could send the command to
-        // another cluster.
+        // A context (a saved set of connection options) that is named on the command line overrides the environment. Otherwise, a forgotten
+        // variable could send the command to another cluster.
         var isChosen = parsed.GetResult(Contexts.Option) is not null;
         path = (isChosen || string.IsNullOrEmpty(path)) && ContextOf(parsed) is { } context ? Contexts.Find(context) : path;
         var file = string.IsNullOrEmpty(path) ? [] : ConfigurationFile.Read(path, known.Value);

@@ -3,7 +3,9 @@ using Wetware.Client;
 
 namespace Wetware.Cli.Connections;
 
-/// <summary>The services of modules that commands need, by which they choose among the addresses of --join.</summary>
+/// <summary>
+/// Maps each command to the optional services that it needs, so that the client prefers a node of --join that offers them.
+/// </summary>
 internal static class CommandServices
 {
     public static string[] Of(Command command) =>

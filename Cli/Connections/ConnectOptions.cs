@@ -46,7 +46,7 @@ internal sealed class ConnectOptions
 
     /// <summary>Adds the options to a command that needs one connection.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="run">Its work. The duration limits each answer of the node.</param>
+    /// <param name="run">The command's work. Its TimeSpan argument is the timeout for each answer of the node.</param>
     public static Command Connected(Command command, Func<ParseResult, WetwareClient, TimeSpan, CancellationToken, Task> run) =>
         ConnectedWithExitCode(command, async (parsed, client, timeout, cancellationToken) =>
         {

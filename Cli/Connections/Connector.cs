@@ -25,7 +25,9 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
     /// <summary>Name of the cluster.</summary>
     public string Namespace => options.Namespace;
 
-    /// <summary>The same connector for the key of an authority, which needs no certificate of an operator.</summary>
+    /// <summary>
+    /// A copy of this connector that logs in with the key of the cluster's certificate authority, which needs no operator's certificate.
+    /// </summary>
     public Connector AsAuthority(PeerKey authority) => new(addresses, discover, CertificateRenewal.LogInAs(authority, options));
 
     /// <summary>Connects to the first node that answers: one of those given, or one that the last connection has learned of.</summary>

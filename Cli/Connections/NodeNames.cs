@@ -7,7 +7,10 @@ namespace Wetware.Cli.Connections;
 /// <summary>The running nodes. Translates between their names, which people use, and the ids that calls need.</summary>
 internal sealed class NodeNames(ClusterRecord[] records)
 {
-    /// <summary>Asks the node. A client that may not list the nodes knows none, and so uses ids.</summary>
+    /// <summary>
+    /// Reads the running nodes from the connected node. If the client may not list them, the result is empty, and commands use ids in place
+    /// of names.
+    /// </summary>
     public static async Task<NodeNames> ReadAsync(WetwareSession session, TimeSpan timeout, CancellationToken stop)
     {
         try
@@ -26,7 +29,7 @@ internal sealed class NodeNames(ClusterRecord[] records)
             ? found
             : null;
 
-    /// <summary>The server id of a peer; null if it does not run.</summary>
+    /// <summary>The server id of a peer; null if the peer is not among the running nodes.</summary>
     public string? ServerOf(PeerId peer) => Array.Find(records, one => one.Peer == peer)?.Server.ToString();
 
     /// <summary>The name of a node; its server id if it is not known.</summary>

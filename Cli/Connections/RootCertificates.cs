@@ -13,7 +13,10 @@ internal static partial class RootCertificates
     /// <summary>Makes <see cref="Skip"/> do nothing, for a command that also connects to web sites.</summary>
     public static void Keep() => s_isSkipped = true;
 
-    /// <summary>Lets this process trust none of them. Only for commands that use no HTTPS, and before they start other threads.</summary>
+    /// <summary>
+    /// Hides the system's root certificates from this process, on Linux. Call it only in commands that use no HTTPS, and before they start
+    /// other threads.
+    /// </summary>
     public static void Skip()
     {
         if (OperatingSystem.IsLinux() && !Interlocked.Exchange(ref s_isSkipped, true))

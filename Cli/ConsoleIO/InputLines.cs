@@ -8,7 +8,9 @@ internal static class InputLines
 {
     private const int ReadBytes = 256 << 10;
 
-    /// <summary>Returns the lines that have arrived together. So a file comes in batches, and a typed line at once.</summary>
+    /// <summary>
+    /// Returns the lines in batches, one for each read. So a file comes in large batches, and a typed line comes at once.
+    /// </summary>
     /// <exception cref="CommandException">A line is longer than any message.</exception>
     public static async IAsyncEnumerable<List<byte[]>> ReadAsync([EnumeratorCancellation] CancellationToken stop)
     {

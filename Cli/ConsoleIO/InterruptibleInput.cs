@@ -4,7 +4,8 @@ using Wetware.Core.Files;
 namespace Wetware.Cli.ConsoleIO;
 
 /// <summary>
-/// A pipe or a terminal. The system cannot cancel a read from them, so a cancelled one is left behind, and ends with the process.
+/// Wraps a pipe or a terminal, whose reads the system cannot cancel. On cancellation, the pending read is abandoned, and ends with the
+/// process.
 /// </summary>
 internal sealed class InterruptibleInput(Stream input) : SequentialStream(FileAccess.Read)
 {
@@ -19,7 +20,7 @@ internal sealed class InterruptibleInput(Stream input) : SequentialStream(FileAc
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // A read that is left behind must not write into a buffer that the caller has returned to a pool.
+        // Read into a private buffer: an abandoned read must not write into a buffer that the caller has returned to a pool.
         var own = ArrayPool<byte>.Shared.Rent(buffer.Length);
         var count = await input
             .ReadAsync(own.AsMemory(0, buffer.Length), cancellationToken)

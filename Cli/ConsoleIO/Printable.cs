@@ -3,7 +3,8 @@ using System.Text;
 namespace Wetware.Cli.ConsoleIO;
 
 /// <summary>
-/// Makes what other clients have stored safe for a list. A line break could forge a row, and an escape sequence could control the terminal.
+/// Escapes text that other clients have stored, before it is printed. A line break could forge a row, and an escape sequence could control
+/// the terminal.
 /// </summary>
 internal static class Printable
 {

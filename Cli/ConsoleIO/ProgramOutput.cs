@@ -5,8 +5,8 @@ using Wetware.Core.Files;
 namespace Wetware.Cli.ConsoleIO;
 
 /// <summary>
-/// Standard output or error for a program. The stream of the console hides a broken pipe, so a program before <c>| head</c> would never
-/// end. Here it ends this process, like SIGPIPE.
+/// Writes to standard output or error, and ends this process on a broken pipe, like SIGPIPE. The stream of the console hides a broken pipe,
+/// so a program whose output is piped into <c>head</c> would never end.
 /// </summary>
 internal sealed class ProgramOutput(bool isError = false) : SequentialStream(FileAccess.Write)
 {
@@ -18,7 +18,7 @@ internal sealed class ProgramOutput(bool isError = false) : SequentialStream(Fil
 
     private Stream Fallback => field ??= isError ? Console.OpenStandardError() : Console.OpenStandardOutput();
 
-    /// <summary>Prints a line of a command that has no end of its own.</summary>
+    /// <summary>Prints a line, and ends the process if the pipe has no reader. For commands that run until they are stopped.</summary>
     public static void WriteLine(string line) => WriteLine(Encoding.UTF8.GetBytes(line));
 
     /// <summary>Prints bytes as they are, and ends the line.</summary>
@@ -61,7 +61,7 @@ internal sealed class ProgramOutput(bool isError = false) : SequentialStream(Fil
 
             if (written <= 0)
             {
-                // The console reports other errors.
+                // For other errors, write through the console's stream, which reports them.
                 Fallback.Write(buffer);
                 break;
             }

@@ -29,7 +29,7 @@ internal sealed class ProgressLine : IDisposable
     {
         if (_isTerminal)
         {
-            // The notice would be written into the line.
+            // Turn off the "waiting for" notice, which would otherwise be printed into the progress line.
             WaitNotice.EndForCommand();
 
             // Lines do not wrap, so that their number is known when they are erased.

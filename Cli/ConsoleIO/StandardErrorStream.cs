@@ -5,8 +5,9 @@ using Wetware.Core.Files;
 namespace Wetware.Cli.ConsoleIO;
 
 /// <summary>
-/// Standard error for a node, whose reader can be stuck. The stream of <see cref="Console"/> would then hold the lock that standard output
-/// needs too, and would never return. This one waits without a lock, and after <see cref="StopWaiting"/> it drops what does not fit.
+/// Standard error for a node, which tolerates a reader that has stopped reading. With such a reader, the stream of <see cref="Console"/>
+/// would block for ever, holding a lock that standard output needs too. This stream waits without a lock, and after
+/// <see cref="StopWaiting"/> drops what the pipe has no room for.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class StandardErrorStream() : SequentialStream(FileAccess.Write)

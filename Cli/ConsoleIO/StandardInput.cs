@@ -10,11 +10,14 @@ internal static partial class StandardInput
     private const int GetFlags = 1;
     private const int ReadBytes = 64 << 10;
 
-    /// <summary>A closed input is empty. Its number then belongs to a file of the runtime, which has the flag FD_CLOEXEC.</summary>
+    /// <summary>
+    /// Opens standard input. If the process was started with it closed, returns an empty stream. Descriptor 0 then belongs to a file of the
+    /// .NET runtime, which is recognized by its flag FD_CLOEXEC.
+    /// </summary>
     public static Stream Open() =>
         OperatingSystem.IsWindows() || Control(0, GetFlags) == 0 ? new InterruptibleInput(Console.OpenStandardInput()) : Stream.Null;
 
-    /// <summary>Opens a file that takes the place of the input, or the input for "-". A named pipe opens when it has a writer.</summary>
+    /// <summary>Opens an input file, or standard input for "-". Opening a named pipe blocks until it has a writer.</summary>
     public static Stream Open(string path)
     {
         using var blocking = Interruption.Blocking();
@@ -28,7 +31,9 @@ internal static partial class StandardInput
         argument is null ? ReadAllAsync(Open(), stop) : Task.FromResult(Encoding.UTF8.GetBytes(argument));
 
     /// <summary>Reads one message or value, up to the end of an input.</summary>
-    /// <exception cref="CommandException">It is larger than any message. An input need not have an end.</exception>
+    /// <exception cref="CommandException">
+    /// The input is larger than the largest message. Reading stops there, because an input can be endless.
+    /// </exception>
     public static async Task<byte[]> ReadAllAsync(Stream input, CancellationToken stop)
     {
         using var all = new MemoryStream();

@@ -3,10 +3,15 @@ using System.CommandLine.Parsing;
 
 namespace Wetware.Cli.ConsoleIO;
 
-/// <summary>Tells a person at a terminal, why a command has been silent for a second. Each reason is told once.</summary>
+/// <summary>
+/// Prints what a command is waiting for, on a terminal, after the command has been silent for a second. Each reason is printed once.
+/// </summary>
 internal static class WaitNotice
 {
-    /// <summary>The commands that print nothing before their end. The others stream, or name each of their waits.</summary>
+    /// <summary>
+    /// The commands that print nothing until they finish, and so get a general notice. The others stream output, or name each of their
+    /// waits.
+    /// </summary>
     private const string SilentVerbs =
         "add cancel cas clear create drop get health kill move pause pin promote purge put remove replace resume retry revoke rm rotate "
         + "set split transfer";
@@ -23,13 +28,15 @@ internal static class WaitNotice
     public static IDisposable? Begin(string what, TimeSpan timeout) =>
         s_terminal is not null ? new ExactWait($"{what}, up to {timeout.TotalSeconds:0.#} s") : null;
 
-    /// <summary>Begins the wait for a whole command. Its notice comes only while no more exact wait is in progress.</summary>
+    /// <summary>
+    /// Begins the wait for a whole command. This general notice is printed only while no wait with a specific reason is in progress.
+    /// </summary>
     public static IDisposable? Begin(CommandResult command) =>
         s_terminal is not null && SilentVerbs.Split(' ').Contains(command.Command.Name)
             ? new Timer(_ => PrintUnlessExact($"'{UsageError.PathOf(command)}' to finish"), null, 1500, 1500)
             : null;
 
-    /// <summary>Ends the notice for the whole command, because this shows its own progress.</summary>
+    /// <summary>Turns off the notice for the whole command, because the command shows its own progress.</summary>
     public static void EndForCommand() => Volatile.Write(ref s_showsProgress, true);
 
     private static void PrintUnlessExact(string what)

@@ -113,13 +113,19 @@ internal sealed class AccessFlags
             ? url
             : throw new WetwareOptionsException($"'{UrlList.WithoutPasswords(text)}' is not a site, such as https://example.org");
 
-    /// <summary>Without a scheme, a host with a port has both. Otherwise it has https, so that no secret is sent in the clear.</summary>
+    /// <summary>
+    /// The origins that get the credentials for a site. Without a scheme, that is https alone, so that no secret is sent in the clear. If
+    /// the site names a port other than 443, it is both http and https.
+    /// </summary>
     private static string[] OriginsOf(string site) =>
         UrlListLayout.HasScheme(site) ? [UrlOf(site).Origin]
         : UrlOf("https://" + site) is { Port: 443 } secure ? [secure.Origin]
         : [UrlOf("http://" + site).Origin, UrlOf("https://" + site).Origin];
 
-    /// <summary>The file of a browser has the logins of all its sites. Only those that the crawl can need go to the cluster.</summary>
+    /// <summary>
+    /// Reads a cookie file, and keeps only the cookies that the crawl can need. A browser's file has the logins of all its sites, which
+    /// must not be sent to the cluster.
+    /// </summary>
     private static SiteCookie[] ReadCookies(string path, CrawlRequest request, bool hasList)
     {
         var hosts = request

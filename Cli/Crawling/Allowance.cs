@@ -3,11 +3,13 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>How much of a whole the user accepts to lack: a count, or a percentage.</summary>
+/// <summary>A loss that the user accepts, as a count or as a percentage of the total.</summary>
 internal readonly record struct Allowance(decimal Amount, bool IsPercent)
 {
-    /// <summary>A fraction without a percent sign is refused, because 0.5 could mean half, or half a percent.</summary>
-    /// <exception cref="WetwareOptionsException">The text is neither.</exception>
+    /// <summary>
+    /// Parses a count or a percentage. A fraction without a percent sign is refused, because 0.5 could mean half, or half a percent.
+    /// </summary>
+    /// <exception cref="WetwareOptionsException">The text is neither a count nor a percentage.</exception>
     public static Allowance Parse(string option, string text)
     {
         var isPercent = text.TrimEnd().EndsWith('%');

@@ -16,8 +16,8 @@ internal sealed class BodyChanges(EarlierBodies earlier)
     private const int TitlesMin = 3;
 
     /// <summary>
-    /// The compared pages, by their place in the earlier output. Null for a place that two URLs share, because the earlier page can
-    /// be that of either.
+    /// The compared pages, by their location in the earlier output: a URL in an archive, or a path in a mirror. The value is null if two
+    /// URLs map to one location, because the earlier page can belong to either.
     /// </summary>
     private readonly Dictionary<string, Pair?> _pairs = new(StringComparer.OrdinalIgnoreCase);
 
@@ -27,8 +27,8 @@ internal sealed class BodyChanges(EarlierBodies earlier)
     private readonly List<MissingUrl> _held = [];
 
     /// <summary>
-    /// Takes a result that is not lost, with its entry for the list of missing URLs. Returns whether the entry is held back until
-    /// <see cref="Finish"/>.
+    /// Compares a successful result with the earlier page. Returns whether the result's entry for the list of missing URLs is deferred
+    /// until <see cref="Finish"/>.
     /// </summary>
     public bool Holds(PageItem item, MissingUrl? entry)
     {
@@ -57,7 +57,7 @@ internal sealed class BodyChanges(EarlierBodies earlier)
         return true;
     }
 
-    /// <summary>The pages that give less than they did, and the entries that have waited.</summary>
+    /// <summary>Returns the entries for the list of missing URLs: the pages that have become walls, and the deferred entries.</summary>
     public IEnumerable<MissingUrl> Finish()
     {
         var pairs = _pairs.Values.OfType<Pair>().ToList();

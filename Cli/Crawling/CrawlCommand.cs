@@ -66,7 +66,7 @@ internal sealed class CrawlCommand
 
     private async Task<int> RunAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
-        // A closed terminal must not leave the temporary files behind, which hold the login.
+        // Stop in order when the terminal is closed, so that the temporary files, which contain the site's credentials, are deleted.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var hangup = Hangup.Handle(stop.Cancel);
         var request = _what.Read(parsed, _sources.HasMore(parsed));
@@ -103,7 +103,7 @@ internal sealed class CrawlCommand
         CancellationToken stop
     )
     {
-        // A node continues its crawls as soon as it runs, so all that can refuse the command comes first.
+        // A node resumes its crawls as soon as it starts, so make every check that can refuse the command before starting one.
         var (data, inputs) = (parsed.GetValue(_data), new CrawlInputs(parsed, _incidental, plan.Request, list.Digest));
         var marker = data is null ? null : new ResumeMarker(data);
         var unfinished = marker?.FindUnfinished(inputs);
@@ -178,8 +178,8 @@ internal sealed class CrawlCommand
     }
 
     /// <summary>
-    /// Whether the command starts a node of its own: with --data, or if it keeps an output, names no cluster and finds no node. A
-    /// temporary node is useless if nothing is kept.
+    /// Whether the command starts a node of its own. It always does with --data. Otherwise it does if the crawl has an output, no option
+    /// names a cluster, and no node listens at the default address. Without an output, the results of a temporary node would be lost.
     /// </summary>
     private async Task<bool> NeedsNodeAsync(ParseResult parsed, CrawlOutput.Plan plan, CancellationToken cancellationToken) =>
         parsed.GetValue(_data) is not null

@@ -6,8 +6,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// The file of <c>--out</c>, the list of the URLs that it lacks, and what a retry needs.
-/// Invariant: only a run that has ended and passed its audit replaces an earlier output.
+/// Manages the files of a crawl: the file of <c>--out</c>, the list of URLs that are missing from it, and the data for <c>--retry</c>.
+/// Invariant: a run replaces an earlier output only if it has finished and passed the completeness checks of its RowAudit.
 /// </summary>
 internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 {
@@ -26,10 +26,10 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     /// <summary>The rows of the file that the output would replace; null if there is none, or if it has no such rows.</summary>
     public EarlierRows? Replaced { get; private set; }
 
-    /// <summary>The same for an archive, or else for a mirror.</summary>
+    /// <summary>The pages of the archive or mirror that the output would replace; null if there is none.</summary>
     public EarlierBodies? ReplacedBodies { get; private set; }
 
-    /// <summary>Needs <see cref="OpenAsync"/> first.</summary>
+    /// <summary>The checks of whether the output is complete. Use it only after <see cref="OpenAsync"/>.</summary>
     public RowAudit Audit => field ??= new(plan, Replaced, ReplacedBodies);
 
     public EarlierPages Earlier { get; } = new();
@@ -67,7 +67,10 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         }
     }
 
-    /// <summary>Takes the final result of a URL, and whether a <see cref="LoginCheck"/> blames the login for it.</summary>
+    /// <summary>
+    /// Writes and audits the final result of a URL. <c>isLoginLost</c> says that a <see cref="LoginCheck"/> attributes its failure to a
+    /// lost login.
+    /// </summary>
     public void Take(PageItem item, bool isLoginLost)
     {
         Output?.Write(plan.Format == ResultFormat.Warc ? "" : _rows.Of(_results++, Earlier.Mark(item)));
@@ -91,8 +94,8 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     public bool IsComplete(CrawlStatus status) => status.State == CrawlState.Done && Audit.IsPassed;
 
     /// <summary>
-    /// Takes an archived response, after all results. It is copied for a retry only if needed, because that doubles the space; a
-    /// mere 404 is not worth it.
+    /// Writes an archived response. Call it after all results. The response is also saved for a retry only if URLs were lost or a check
+    /// failed, because that doubles the disk space; a 404 alone is no reason.
     /// </summary>
     public void Take(ArchivedResponse response)
     {
@@ -121,9 +124,9 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         }
     }
 
-    /// <summary>Gives the files their names, and returns what the user must know about them.</summary>
+    /// <summary>Renames the temporary files to their final names, and returns the notes to print about them.</summary>
     /// <param name="status">The crawl, which has ended.</param>
-    /// <param name="isBrokenOff">Whether it has dropped URLs without a result, which no retry would find.</param>
+    /// <param name="isBrokenOff">Whether the crawl has dropped URLs without a result, which a retry could not find.</param>
     public List<string> Commit(CrawlStatus status, bool isBrokenOff)
     {
         var isComplete = IsComplete(status);
@@ -192,7 +195,7 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         _isWorthRetry |= entry.Kind is not (MissingKind.Skipped or MissingKind.Empty);
         if (_list is null)
         {
-            // On a terminal, it takes the place of the progress.
+            // On a terminal, erase the progress line first.
             Console.Error.WriteLine($"{(Console.IsErrorRedirected ? "" : "\r\e[K")}ww: missing {entry.Url}: {Printable.Of(entry.Reason)}");
         }
         else

@@ -10,10 +10,16 @@ namespace Wetware.Cli.Crawling;
 /// <summary>Counts all that a crawl has skipped, cut or refused, by reason, and knows the option that changes each.</summary>
 internal sealed class CrawlGaps
 {
-    /// <summary>Results that a summary reads for itself, in some seconds. The later ones are one gap of their own.</summary>
+    /// <summary>
+    /// The most results that the summary reads in addition to those already counted, which takes some seconds. The rest are reported as
+    /// unread.
+    /// </summary>
     private const int ResultsMax = 1_000_000;
 
-    /// <summary>Reasons that are told apart, because sites and programs choose some of their texts. Further ones share a line.</summary>
+    /// <summary>
+    /// The most distinct reasons that are counted separately, because sites and programs choose some of their texts. Further reasons share
+    /// one line.
+    /// </summary>
     private const int ReasonsMax = 50;
 
     private static readonly Dictionary<string, string> s_options = new(StringComparer.Ordinal)
@@ -54,7 +60,7 @@ internal sealed class CrawlGaps
         All.Select(static one => $"{one.Count, 9}  {Printable.Of(one.Reason)}{(one.Option.Length > 0 ? $" ({one.Option})" : "")}")
             .Concat(Fields.Lines);
 
-    /// <summary>Adds the results that were not taken yet, and what only the status of a crawl knows.</summary>
+    /// <summary>Reads and counts the results that were not counted yet, and adds the counts that only the crawl's status has.</summary>
     public async Task CompleteAsync(CrawlClient crawls, CrawlStatus status, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (Results < status.Results)

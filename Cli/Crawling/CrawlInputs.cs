@@ -7,8 +7,9 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// A digest of each input that decides the result of a crawl. It is taken of values, so another spelling or file name changes nothing.
-/// Credentials, pace and the way to a site are not among them.
+/// A digest of each input that decides the result of a crawl, to check that a resume or retry continues the same crawl. Digests are
+/// computed from parsed values, so another spelling or file name changes nothing. Credentials, request rates and connection settings are
+/// left out.
 /// </summary>
 internal sealed class CrawlInputs
 {

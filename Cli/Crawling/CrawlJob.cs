@@ -6,7 +6,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Turns a crawl into the outputs of its command. What an earlier run has lost is fetched by a further crawl, so that a resume or a retry
+/// Writes the outputs of a crawl. URLs that an earlier run failed to get are fetched by an additional crawl, so that a resume or a retry
 /// gives the rows of a fresh run.
 /// </summary>
 internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isResumed)
@@ -20,7 +20,10 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
 
     public CrawlGaps Gaps { get; } = new();
 
-    /// <summary>Takes the results of the run that is retried. It reads them twice, because some are in doubt only in the light of all.</summary>
+    /// <summary>
+    /// Loads the results of the run that is retried. It reads them twice, because whether a result must be retried can depend on all the
+    /// others.
+    /// </summary>
     public void TakeEarlier(Action<Action<PageItem>> read)
     {
         var (audit, listed) = (new RowAudit(plan, files.Replaced, files.ReplacedBodies), new HashSet<string>(StringComparer.Ordinal));
@@ -41,7 +44,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         }
     }
 
-    /// <summary>Starts a crawl of the URLs that wait for a better result.</summary>
+    /// <summary>Starts a crawl of the URLs that are to be fetched again.</summary>
     public async Task<ulong> StartRetryAsync(CrawlClient crawls, CancellationToken stop)
     {
         await Console.Error.WriteLineAsync($"URLs to retry: {_retries!.Open.Count}").ConfigureAwait(false);
@@ -69,7 +72,10 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         return code;
     }
 
-    /// <summary>Takes the final result of each URL. The status has the number of the last crawl.</summary>
+    /// <summary>
+    /// Follows the crawl, and any retry crawl after it, and processes the final result of each URL. The returned status has the number of
+    /// the last crawl.
+    /// </summary>
     private async Task<CrawlStatus> FollowAsync(CrawlWatch watch, ulong id, CancellationToken stop)
     {
         var status = await watch.FollowAsync(id, item => Take(item, isRetried: WasLostBefore(item)), stop).ConfigureAwait(false);
@@ -144,11 +150,17 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         return broken.Count > 0 ? (ExitCode.Failure, [$"{broken.Count} broken {(broken.Count == 1 ? "link" : "links")}"]) : (code, []);
     }
 
-    /// <summary>A crawl also fails if it has worked through its URLs without getting a page.</summary>
+    /// <summary>
+    /// Whether the crawl was cancelled or has lost its list of waiting URLs. The state Failed alone does not tell: a crawl also fails if it
+    /// has tried all its URLs without getting a page.
+    /// </summary>
     private static bool IsBrokenOff(CrawlStatus status) =>
         status is { State: CrawlState.Cancelled } or { State: CrawlState.Failed, Reason: Host.Services.Crawling.CrawlBook.FrontierLost };
 
-    /// <summary>A link check asks again for each broken target, which may have been repaired.</summary>
+    /// <summary>
+    /// Whether a result is a failure from before the resume, which must be fetched again. In a link check, that is each broken target,
+    /// which may have been repaired.
+    /// </summary>
     private bool WasLostBefore(PageItem item) =>
         isResumed && item.FetchedAt < _began && (_report?.IsBroken(item) ?? (files.Audit.Judge(item) is { IsLost: true }));
 
@@ -178,7 +190,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         _mirror?.Take(item);
     }
 
-    /// <summary>The status of the last crawl with the counts of all.</summary>
+    /// <summary>The status of the last crawl, with counts that cover all crawls of this command.</summary>
     private CrawlStatus Total(CrawlStatus last)
     {
         var pages = _outcomes.GetValueOrDefault(PageOutcome.Page) + _outcomes.GetValueOrDefault(PageOutcome.Unchanged);

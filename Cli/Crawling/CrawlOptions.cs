@@ -15,10 +15,10 @@ namespace Wetware.Cli.Crawling;
 /// <summary>The options of a crawl on the command line: its start, its limits and its speed.</summary>
 internal sealed class CrawlOptions
 {
-    /// <summary>URLs of a crawl whose command sets no budget.</summary>
+    /// <summary>The most URLs of a crawl if the command line sets no limit.</summary>
     public const ulong PagesByDefault = 1_000_000;
 
-    /// <summary>Bytes of the file of a schema: twice what the cluster stores, for UTF-16.</summary>
+    /// <summary>The largest schema file, in bytes. It is twice what the cluster stores, because the file may be in UTF-16.</summary>
     private const int SchemaBytesMax = 512 << 10;
 
     private readonly Argument<string[]> _urls = new("url")

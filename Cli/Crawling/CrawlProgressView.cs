@@ -8,7 +8,7 @@ namespace Wetware.Cli.Crawling;
 /// <summary>Shows the progress of a crawl until it ends, and then its summary.</summary>
 internal sealed class CrawlProgressView(Connector connector, ulong id, uint hosts, bool json)
 {
-    /// <summary>Hosts that fit a small terminal.</summary>
+    /// <summary>The number of hosts in the progress view, chosen to fit a small terminal.</summary>
     public const uint HostsShown = 20;
 
     /// <summary>What becomes of the crawl if the command is interrupted; null if it continues.</summary>

@@ -106,7 +106,7 @@ internal sealed class CrawlSources
                 throw new CommandException($"crawl {earlier} is not done, so a recrawl would miss pages; crawl without --recrawl");
             }
 
-            // Pages that are fetched in full give their links again, so a URL that has lost its links gets no row.
+            // Pages that are fetched in full yield their links again, so a URL to which no page links any more gets no row.
             var hasOwnStart = request.Seeds.Count > 0 || parsed.GetValue(_list) is not null;
 
             // The earlier crawl's URLs come first, because the first mention of a URL counts. Crawler traps are left out.

@@ -19,7 +19,10 @@ internal sealed class CrawlWatch(Connector connector, WetwareClient client, uint
 
     public CrawlClient Crawls => client.Session.Crawls;
 
-    /// <summary>Shows the progress to the end of a crawl, while its results are taken. If one of the two fails, the other stops.</summary>
+    /// <summary>
+    /// Shows the progress until the crawl ends, and meanwhile passes each result to <c>take</c>. If either task fails, the other is
+    /// cancelled.
+    /// </summary>
     public async Task<CrawlStatus> FollowAsync(ulong id, Action<PageItem>? take, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

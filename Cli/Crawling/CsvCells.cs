@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Divides the lines of a spreadsheet's file (RFC 4180, with any separator).</summary>
+/// <summary>Splits the lines of a CSV file into cells (RFC 4180, with any separator).</summary>
 internal static class CsvCells
 {
     /// <summary>The cells of a line, without their quotes and the white space around them.</summary>
@@ -42,6 +42,6 @@ internal static class CsvCells
 
     public static List<string> Split(string line, string separators) => Split(line, separators, out _);
 
-    /// <summary>Also removes the invisible characters that joined files and pasted text bring along.</summary>
+    /// <summary>Trims white space, and the invisible characters that concatenated files and pasted text often contain.</summary>
     public static string Trim(string text) => text.Trim().Trim('\uFEFF', '\u200B', '\u200E').Trim();
 }

@@ -7,7 +7,7 @@ using Wetware.Crawler.Fetch;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>The pages in HTML of the archive or the mirror that a run would replace.</summary>
+/// <summary>The HTML pages of the earlier archive or mirror that a run would replace, for comparison with the new pages.</summary>
 internal sealed partial class EarlierBodies
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.NonBacktracking;
@@ -59,7 +59,10 @@ internal sealed partial class EarlierBodies
         return bodies;
     }
 
-    /// <summary>Where the page of a URL is, unless another URL has the same place.</summary>
+    /// <summary>
+    /// The key under which a URL's page is stored: the URL itself in an archive, or the file path in a mirror. Two URLs can map to the same
+    /// path.
+    /// </summary>
     public string PlaceOf(string url) =>
         _mirror is not null && CanonicalUrl.TryParse(url, out var parsed) ? new MirrorNames().NameOf(parsed, "text/html") : url;
 
@@ -70,7 +73,7 @@ internal sealed partial class EarlierBodies
             ? PageOf(File.ReadAllBytes(file.FullName))
         : null;
 
-    /// <summary>A mirror rewrites the links of a page, so only the text between its tags counts.</summary>
+    /// <summary>Summarizes a page. Its digest covers only the text between the tags, because a mirror rewrites the links.</summary>
     private static Page PageOf(ReadOnlySpan<byte> body)
     {
         var html = Encoding.Latin1.GetString(body);

@@ -19,7 +19,10 @@ internal sealed class EarlierPages
         }
     }
 
-    /// <summary>Gives a page the outcome that a conditional request would have had. A result of such a request has no hash.</summary>
+    /// <summary>
+    /// Marks a page as Unchanged if its ETag, Last-Modified and hash equal the earlier ones, as a conditional request would have. An
+    /// earlier result without a hash, as from a conditional request, is compared by the two headers alone.
+    /// </summary>
     public PageItem Mark(PageItem item) =>
         item.Outcome == PageOutcome.Page
         && _pages.TryGetValue(item.FinalUrl, out var earlier)

@@ -5,13 +5,18 @@ using Wetware.Cli.Export;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>What the file of an earlier run has, in all and for each URL. It holds digests, so its size does not depend on the values.</summary>
+/// <summary>
+/// A summary of the rows in the output file of an earlier run, in total and for each URL. It holds digests, so its size does not depend on
+/// the values.
+/// </summary>
 internal sealed class EarlierRows
 {
-    /// <summary>Characters of a record of CSV, more than the items of a page have. A longer one shows that a quote is not closed.</summary>
+    /// <summary>
+    /// The longest CSV record, in characters. It is more than the items of a page can have, so a longer record means an unclosed quote.
+    /// </summary>
     private const int RecordCharactersMax = 16 << 20;
 
-    /// <summary>Lines before the header of CSV, such as a title.</summary>
+    /// <summary>The most lines, such as a title, that can precede the CSV header.</summary>
     private const int PreambleLinesMax = 10;
 
     private readonly Dictionary<long, PageRows> _pages = [];
@@ -21,10 +26,12 @@ internal sealed class EarlierRows
 
     public RowTotals Totals { get; }
 
-    /// <summary>The number of URLs with rows. It is 0 if a field has taken the place of the URL.</summary>
+    /// <summary>
+    /// The number of URLs with rows. It is 0 if the user extracts a field named "url", which replaces the column with the page's URL.
+    /// </summary>
     public int Pages => _pages.Count;
 
-    /// <summary>Returns null if the file is not one of rows in this format.</summary>
+    /// <summary>Reads the file of an earlier run. Returns null if it cannot be parsed as rows in this format.</summary>
     /// <param name="path">The file.</param>
     /// <param name="format">CSV or JSON Lines.</param>
     /// <param name="fields">The fields of the present crawl. Others are ignored.</param>

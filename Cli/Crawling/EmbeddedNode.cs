@@ -14,7 +14,7 @@ namespace Wetware.Cli.Crawling;
 /// </summary>
 internal sealed class EmbeddedNode : IAsyncDisposable
 {
-    /// <summary>Bytes of a socket's path that all systems accept.</summary>
+    /// <summary>The longest path of a Unix socket that all systems accept, in bytes.</summary>
     private const int SocketPathMax = 100;
 
     private readonly List<DirectoryInfo> _temporary = [Directory.CreateTempSubdirectory("ww-crawl-")];
@@ -108,7 +108,10 @@ internal sealed class EmbeddedNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Also runs if a signal ends a command that is stuck, because the folder holds the login.</summary>
+    /// <summary>
+    /// Deletes the temporary folders, which contain the site's credentials. It also runs at process exit, in case a signal ends a stuck
+    /// command.
+    /// </summary>
     private void DeleteFolders(object? sender, EventArgs _)
     {
         AppDomain.CurrentDomain.ProcessExit -= DeleteFolders;

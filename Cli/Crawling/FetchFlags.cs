@@ -9,7 +9,9 @@ namespace Wetware.Cli.Crawling;
 /// <summary>The options of <c>ww crawl</c> that say how each page is fetched and read.</summary>
 internal sealed class FetchFlags
 {
-    /// <summary>Bytes of a file of certificates: twice what the cluster stores, for UTF-16.</summary>
+    /// <summary>
+    /// The largest file of root certificates, in bytes. It is twice what the cluster stores, because the file may be in UTF-16.
+    /// </summary>
     private const int RootsBytesMax = 512 << 10;
 
     private readonly List<(Option Option, Func<FetchSettings, ParseResult, FetchSettings> Apply)> _flags = [];

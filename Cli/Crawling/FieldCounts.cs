@@ -5,10 +5,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Counts for the summary how many rows have each field, and which have none.</summary>
+/// <summary>Counts, for the summary, the rows that have a value in each field, and the rows without any value.</summary>
 internal sealed class FieldCounts
 {
-    /// <summary>Fields that are counted, as many as selectors can have. A page handler can invent more.</summary>
+    /// <summary>The most fields that are counted, which is as many as selectors can define. A page handler can produce more.</summary>
     private const int FieldsMax = 128;
 
     /// <summary>URLs of empty rows that the summary names. The list of missing URLs has all.</summary>

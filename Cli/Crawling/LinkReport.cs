@@ -7,14 +7,15 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// The broken targets of a link check with their referrers. It takes the results twice, so that it keeps only the links that are broken.
+/// Collects the broken targets of a link check, with the pages that link to them. It reads the results in two passes, so that it need keep
+/// only the broken links.
 /// </summary>
 internal sealed class LinkReport(CrawlRequest request)
 {
-    /// <summary>Stands for all links that are no URLs. A result has only their number.</summary>
+    /// <summary>The placeholder target for all links that are not valid URLs. A result has only their count, not their texts.</summary>
     private const string Invalid = "(invalid)";
 
-    /// <summary>The URLs that have failed, or that leave their result to another one.</summary>
+    /// <summary>The results of the URLs that have failed, or that redirect to a URL with its own result.</summary>
     private readonly Dictionary<string, PageItem> _suspects = new(StringComparer.Ordinal);
 
     private readonly Dictionary<string, HashSet<string>> _anchors = new(StringComparer.Ordinal);
@@ -30,7 +31,7 @@ internal sealed class LinkReport(CrawlRequest request)
     /// <summary>The broken targets by their URLs. Valid after both passes.</summary>
     public IEnumerable<Target> Targets => Broken.Values.OrderBy(static one => one.Url, StringComparer.Ordinal);
 
-    /// <summary>The first pass. A site needs no robots.txt.</summary>
+    /// <summary>The first pass: records redirects, fragment names and failures. A missing robots.txt is not a broken link.</summary>
     public void TakeOutcome(PageItem item)
     {
         _redirects.Take(item);
@@ -45,7 +46,7 @@ internal sealed class LinkReport(CrawlRequest request)
         }
     }
 
-    /// <summary>The second pass.</summary>
+    /// <summary>The second pass: records which pages link to broken targets or to missing fragments.</summary>
     public void TakeLinks(PageItem item)
     {
         if (item.Skipped.Invalid > 0)
@@ -90,7 +91,10 @@ internal sealed class LinkReport(CrawlRequest request)
 
     private static bool IsRedirect(PageItem item) => item.Error == PageReport.Explain(FetchProblem.RedirectKnown);
 
-    /// <summary>Browsers know "top" and text directives by themselves, scripts read routes, and GitHub adds a prefix to ids.</summary>
+    /// <summary>
+    /// Whether a fragment resolves on a page. Also accepted are "top" and text directives, which browsers handle, routes for scripts ("#/"
+    /// and "#!"), and ids with GitHub's prefix "user-content-".
+    /// </summary>
     private static bool Has(HashSet<string> anchors, string fragment) =>
         fragment.Split(":~:")[0] is var name
         && (

@@ -5,15 +5,19 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Tells forbidden pages from a lost login, which many sites answer with the same status. Counting cannot: a session may end before the
-/// last page, and a whole section may be forbidden. So some pages that the crawl has got are requested again.
+/// Decides whether denied requests mean forbidden pages or an expired login, which many sites answer with the same status. The number of
+/// denials does not tell: a login may expire just before the last page, and a whole section may be forbidden. So it probes: it requests
+/// some pages again that the crawl has fetched successfully.
 /// </summary>
 internal sealed class LoginCheck(CrawlRequest request)
 {
     /// <summary>Pages among which the probes are chosen. Later ones are only counted.</summary>
     private const int CandidatesMax = 100_000;
 
-    /// <summary>Probes from the whole crawl, and denied URLs whose two closest pages are probes. One page alone may be public.</summary>
+    /// <summary>
+    /// The size of two samples: of all fetched pages, and of the denied URLs. For each sampled denied URL, the two fetched pages with the
+    /// most similar URLs are probed. One probe is not enough, because that page may be public.
+    /// </summary>
     private const int SampleMax = 4;
 
     private readonly bool _hasLogin = Login.IsGiven(request.Fetch);
@@ -31,7 +35,7 @@ internal sealed class LoginCheck(CrawlRequest request)
         && PageReport.ProblemOf(item) == FetchProblem.None
         && !request.AcceptedStatuses.Contains((ushort)item.Status);
 
-    /// <summary>Takes a final result, and returns whether it must wait for the check.</summary>
+    /// <summary>Records a final result. Returns true if it is a denial, whose classification is deferred until the check has run.</summary>
     public bool Holds(PageItem item)
     {
         if (IsDenied(item))

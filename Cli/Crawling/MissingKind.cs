@@ -1,6 +1,9 @@
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Why a URL is on the list of missing ones. From <see cref="Outage"/> on, the URL is lost.</summary>
+/// <summary>
+/// Why a URL is on the list of missing ones. <see cref="Outage"/> and all later members mean that the URL is lost: it counts against the
+/// completeness of the output.
+/// </summary>
 internal enum MissingKind
 {
     /// <summary>It needs no row: it only leads to other pages.</summary>

@@ -7,15 +7,15 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Says from a result alone why its URL is not in the output, or not whole.
-/// Invariant: only the harmless reasons are listed here. Any other one, also one that a later release adds, loses the URL.
+/// Classifies why a URL is missing from the output or is incomplete in it, from its result alone. Invariant: only the harmless reasons are
+/// listed here. Any other reason, including one that a later release adds, counts the URL as lost, which makes the output incomplete.
 /// </summary>
 internal sealed class MissingRows(CrawlRequest request)
 {
     private readonly CrawlScope _scope = new(request, []);
     private readonly bool _hasFields = request.Extract.Names.Count > 0;
 
-    /// <summary>Returns null if the URL has all that it should give.</summary>
+    /// <summary>Returns the URL's entry for the list of missing URLs; null if it needs none.</summary>
     public MissingUrl? Judge(PageItem item) =>
         item.Outcome is PageOutcome.Failed or PageOutcome.Refused ? JudgeError(item) : JudgeGaps(item) ?? JudgeItems(item);
 
@@ -43,12 +43,12 @@ internal sealed class MissingRows(CrawlRequest request)
             or FetchProblem.SignOut
             or FetchProblem.ContentTypeUnwanted => MissingKind.Answered,
             FetchProblem.None when item.Outcome == PageOutcome.Refused && IsNamed(item.Url) && IsTrap(item) => MissingKind.Failed,
-            // A trap, or another language.
+            // Refused as a crawler trap, or because the page is in another language.
             FetchProblem.None when item.Outcome == PageOutcome.Refused => MissingKind.Answered,
             _ when request.AcceptedStatuses.Contains((ushort)item.Status) => MissingKind.Answered,
             FetchProblem.None when item.Status is 404 or 410 => MissingKind.Answered,
             FetchProblem.None when item.Status == 401 && Login.IsGiven(request.Fetch) => MissingKind.Login,
-            // No node has finished it.
+            // No node has completed a fetch of the URL.
             FetchProblem.None when item.Status == 0 => MissingKind.Outage,
             var problem when RetryPolicy.MayPass(problem, item.Status) => MissingKind.Outage,
             // Many sites answer 403, or their home page, for a file that they do not have.
@@ -56,7 +56,10 @@ internal sealed class MissingRows(CrawlRequest request)
             _ => MissingKind.Failed,
         };
 
-    /// <summary>Whether the crawler has refused a URL by its own guess. Similar pages are skipped only if the user asks for it.</summary>
+    /// <summary>
+    /// Whether the crawler's heuristics have refused a URL as a trap. Near-duplicate pages do not count, because they are skipped only if
+    /// the user asks for it.
+    /// </summary>
     private static bool IsTrap(PageItem item) =>
         item.Error.StartsWith("trap:", StringComparison.Ordinal) && !item.Error.StartsWith("trap: nearly", StringComparison.Ordinal);
 
@@ -70,7 +73,10 @@ internal sealed class MissingRows(CrawlRequest request)
             || (IsNamed(item.Url) && !Extracts(item.FinalUrl))
         );
 
-    /// <summary>A result does not say that its URL was a sitemap, but their names do.</summary>
+    /// <summary>
+    /// Whether a temporary redirect leads from a sitemap to something else. A result does not say that its URL is a sitemap, so the file
+    /// extension decides.
+    /// </summary>
     private static bool IsDivertedSitemap(PageItem item)
     {
         return item is { IsRedirectTemporary: true, IsGuess: false } && IsSitemap(item.Url) && !IsSitemap(item.FinalUrl);
@@ -80,7 +86,10 @@ internal sealed class MissingRows(CrawlRequest request)
             && (path.EndsWith(".xml", StringComparison.Ordinal) || path.EndsWith(".xml.gz", StringComparison.Ordinal));
     }
 
-    /// <summary>A limit that the user has set excludes what is beyond it. A default limit does not.</summary>
+    /// <summary>
+    /// Checks a page for content that was cut off or skipped. What exceeds a limit that the user has set counts as excluded on purpose.
+    /// What exceeds a default limit counts as lost.
+    /// </summary>
     private MissingUrl? JudgeGaps(PageItem item)
     {
         var (fetch, usual) = (request.Fetch, FetchSettings.Default);

@@ -4,9 +4,9 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares, by comparing each
-/// page with its rows in the earlier file. A page may change its values, and the site may stop linking to it. But a page that has
-/// lost its values, or its links, has not given what it should.
+/// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares, by comparing each page
+/// with its rows in the earlier file. A page may change its values, and the site may stop linking to it. But a page that has lost its
+/// values or its links is reported as missing.
 /// </summary>
 internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool hasOneRowEach)
 {
@@ -22,7 +22,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     private readonly HashSet<long> _reached = [];
     private readonly HashSet<long> _referrers = [];
 
-    /// <summary>The bodies of the pages that have their earlier rows.</summary>
+    /// <summary>The body digests of the pages whose rows equal their earlier rows.</summary>
     private readonly HashSet<long> _unchanged = [];
     private readonly List<(MissingUrl Lost, MissingUrl? Otherwise, uint Links)> _deadEnds = [];
     private readonly List<(MissingUrl Page, long Body, long Title, PageRows Now, PageRows Before)> _changed = [];
@@ -31,7 +31,10 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     private readonly Dictionary<string, uint> _listLinks = new(StringComparer.Ordinal);
     private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _diverted = [];
 
-    /// <summary>The URLs that are not lost, but that a retry should ask for again: with fewer values, or with those of another page.</summary>
+    /// <summary>
+    /// The URLs that do not count as lost, but that a retry should fetch again: they have fewer values than before, or the same rows as
+    /// another changed page.
+    /// </summary>
     public IEnumerable<string> Doubted =>
         from one in _changed
         group one by one.Now.Digest into same
@@ -64,7 +67,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
             : null;
     }
 
-    /// <summary>Takes each result.</summary>
+    /// <summary>Records that the crawl has reached a URL, and which page led to it. Call it for each result.</summary>
     public void Reach(PageItem item)
     {
         _reached.UnionWith(new[] { item.Url, item.FinalUrl }.Where(url => earlier.Of(url) is not null).Select(Row.DigestOf));
@@ -72,7 +75,8 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     }
 
     /// <summary>
-    /// Takes a result with its entry for the list of missing URLs. Returns whether the entry is held back until <see cref="Finish"/>.
+    /// Compares a result with the earlier file. Returns whether its entry for the list of missing URLs is deferred until
+    /// <see cref="Finish"/>.
     /// </summary>
     public bool Holds(PageItem item, PageRows now, MissingUrl? entry)
     {
@@ -114,9 +118,10 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     }
 
     /// <summary>
-    /// The entries that have waited. Say that page 2 of a list answers "One moment" with status 200. It never had a row, so it looks
-    /// harmless. But it has no links, and the run has not reached the ten products that the earlier file has from it. The same holds
-    /// if it links only to the home page, or is redirected, while page 1 has many links.
+    /// Returns the deferred entries for the list of missing URLs, now that all results are known. Say that page 2 of a list answers "One
+    /// moment" with status 200. It never had a row, so it looks harmless. But it has no links, and the run has not reached the ten products
+    /// that the earlier file has from it. So page 2 counts as lost. The same holds if it links only to the home page, or is redirected,
+    /// while page 1 has many links.
     /// </summary>
     public IEnumerable<MissingUrl> Finish(bool hasFewerRows)
     {

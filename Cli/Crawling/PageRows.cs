@@ -1,6 +1,6 @@
 namespace Wetware.Cli.Crawling;
 
-/// <summary>The sum of the rows of one URL.</summary>
+/// <summary>A fixed-size summary of the rows of one URL, by which two runs are compared.</summary>
 /// <param name="Digest">Equal for equal rows, in any order.</param>
 /// <param name="Values">The number of values that are not empty.</param>
 /// <param name="Characters">Their length.</param>

@@ -20,7 +20,9 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
 
     public delegate IAsyncEnumerable<(ulong, T)> Source<T>(ulong crawl, ulong from, CancellationToken cancellationToken);
 
-    /// <summary>If it is set, the follower waits for the end of the crawl, and calls it whenever it has read all results so far.</summary>
+    /// <summary>
+    /// If set, the follower keeps reading until the crawl ends, and calls this action whenever it has read all results so far.
+    /// </summary>
     public Action? Idle { get; init; }
 
     /// <summary>Whether the results go to a place that remembers where to continue.</summary>
@@ -133,7 +135,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
         }
     }
 
-    /// <summary>Pauses after a failure. Throws it if nothing has arrived for too long.</summary>
+    /// <summary>Waits before the next attempt after a failure. Throws if no result has arrived for the length of the timeout.</summary>
     private async Task BearAsync(WetwareException failure, string what, CancellationToken cancellationToken)
     {
         if (_retry.HasExpired)

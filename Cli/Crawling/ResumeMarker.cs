@@ -25,8 +25,8 @@ internal sealed class ResumeMarker(string folder)
         );
 
     /// <summary>
-    /// Cancels the crawls that an interrupted run has started without noting them: nobody would read their results, and the site would be
-    /// fetched twice. Unless a crawl is resumed, it then notes that one is about to start.
+    /// Cancels a crawl that an interrupted run has started but not recorded in this file: nobody would read its results, and the site would
+    /// be fetched twice. Then, unless a crawl is being resumed, records that a new crawl is about to start.
     /// </summary>
     public async Task PrepareAsync(CrawlClient crawls, CancellationToken cancellationToken)
     {

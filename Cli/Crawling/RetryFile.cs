@@ -15,7 +15,7 @@ internal sealed class RetryFile : IDisposable
     private const string Signature = "wetware crawl results 1";
     private const string SignatureWithResponses = "wetware crawl results and responses 1";
 
-    /// <summary>Bytes of a result, more than a message has. A longer one shows that the file is damaged.</summary>
+    /// <summary>The largest result, in bytes. No real result is that large, so a larger length means that the file is damaged.</summary>
     private const int ResultBytesMax = 64 << 20;
     private readonly OutputFile _file;
     private readonly BinaryWriter _writer;

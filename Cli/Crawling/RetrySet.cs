@@ -15,10 +15,13 @@ internal sealed class RetrySet
     /// <summary>The URLs of the results that were replaced, with their times, and whether they had a body of their own.</summary>
     private readonly Dictionary<string, (ulong Time, bool HasBody)> _replaced = new(StringComparer.Ordinal);
 
-    /// <summary>The results that wait for a better one.</summary>
+    /// <summary>The results whose URLs are to be fetched again.</summary>
     public IReadOnlyCollection<PageItem> Open => _open.Values;
 
-    /// <summary>Returns the start URLs of the later crawl. If it follows links, it must know those that are done.</summary>
+    /// <summary>
+    /// Returns the start URLs of the later crawl. If that crawl follows links, they include the finished URLs, marked as done, so that it
+    /// does not fetch them again.
+    /// </summary>
     public IEnumerable<CrawlSeed> Begin(CrawlRequest request)
     {
         // Forget the redirect target of a retried URL. If the target stayed known, it would be skipped, and neither URL would give a row.
@@ -34,7 +37,7 @@ internal sealed class RetrySet
     public bool IsReplaced(ArchivedResponse response) =>
         _replaced.TryGetValue(response.Url, out var old) && (response.Status >= 300 || old.HasBody) && response.FetchedAt <= old.Time;
 
-    /// <summary>Takes a result, and returns whether it is final and new.</summary>
+    /// <summary>Records a result. Returns false if its URL or page already has a result, or if the URL is to be fetched again.</summary>
     public bool Take(PageItem item, bool isRetried)
     {
         var isPage = item.Outcome == PageOutcome.Page;

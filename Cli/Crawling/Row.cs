@@ -13,7 +13,10 @@ internal sealed class Row(IEnumerable<string> cells)
 
     public long Digest => DigestOf(string.Join('\0', Values));
 
-    /// <summary>The fields that count. Without any, a row is a page, of which its title and the item of a program count.</summary>
+    /// <summary>
+    /// The fields that are compared. If the user extracts no fields, each page is one row with two values: its title, and the item that a
+    /// program has extracted.
+    /// </summary>
     public static IReadOnlyList<string> NamesOf(IReadOnlyList<string> fields) => fields.Count > 0 ? fields : ["title", "item"];
 
     public static List<Row> Of(PageItem page, IReadOnlyList<string> fields) =>
@@ -31,7 +34,10 @@ internal sealed class Row(IEnumerable<string> cells)
     public static bool IsBlank(string cell) =>
         string.IsNullOrWhiteSpace(cell) || (cell is ['[', .., ']'] or "{}" && cell.AsSpan().Trim("[]{}\", ").IsEmpty);
 
-    /// <summary>Equal values have equal digests, also if CSV has guarded one with an apostrophe.</summary>
+    /// <summary>
+    /// Hashes a text without its apostrophes, so that a value matches its CSV form, which can have an apostrophe in front to disable
+    /// formulas.
+    /// </summary>
     public static long DigestOf(string text) =>
         BitConverter.ToInt64(SHA256.HashData(MemoryMarshal.AsBytes(text.Replace("'", "", StringComparison.Ordinal).AsSpan())));
 }

@@ -2,7 +2,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Decides whether the output of a run is complete: by its results, by the rules of the user, and by the file that it would replace.</summary>
+/// <summary>
+/// Decides whether the output of a run is complete, from the run's results, the user's rules, and the earlier file that it would replace. A
+/// URL is "lost" if it should be in the output, but is missing or incomplete.
+/// </summary>
 internal sealed class RowAudit
 {
     private readonly RowRules _rules;
@@ -38,7 +41,7 @@ internal sealed class RowAudit
         _archivedBefore = bodies?.Count ?? 0;
     }
 
-    /// <summary>The number of lost URLs that the list names.</summary>
+    /// <summary>The number of lost URLs that are in the list of missing URLs.</summary>
     public ulong Lost => _lost.Values.Aggregate(0UL, static (sum, one) => sum + one);
 
     /// <summary>The checks that the rows as a whole have failed.</summary>
@@ -46,7 +49,7 @@ internal sealed class RowAudit
 
     public bool IsPassed => Faults.Count == 0 && IsLossAccepted;
 
-    /// <summary>The URLs that are not lost, but that a retry should ask for again.</summary>
+    /// <summary>The URLs that do not count as lost, but look suspicious, so that a retry should fetch them again.</summary>
     public IEnumerable<string> Doubted => (_changes?.Doubted ?? []).Concat(_walls?.Doubted ?? []);
 
     /// <summary>What the user must know, with the options that accept it.</summary>
@@ -63,10 +66,13 @@ internal sealed class RowAudit
 
     public static string Urls(ulong count) => count == 1 ? "1 URL" : $"{count} URLs";
 
-    /// <summary>Judges a result without taking it. Returns null if the URL has all that it should give.</summary>
+    /// <summary>Returns a result's entry for the list of missing URLs, without recording the result; null if it needs no entry.</summary>
     public MissingUrl? Judge(PageItem item) => Judge(item, Row.Of(item, _fields)).Entry;
 
-    /// <summary>Takes the final result of a URL, and returns its entry; null if it has none, or none yet.</summary>
+    /// <summary>
+    /// Records the final result of a URL, and returns its entry for the list of missing URLs. Null if it needs no entry, or if the decision
+    /// is deferred to the end of the run.
+    /// </summary>
     public MissingUrl? Take(PageItem item, bool isLoginLost)
     {
         var rows = Row.Of(item, _fields);
@@ -87,7 +93,7 @@ internal sealed class RowAudit
         return isHeld ? null : Count(entry);
     }
 
-    /// <summary>Takes a loss that no result shows.</summary>
+    /// <summary>Counts URLs that are lost without a result of their own, such as links over the limit of pages.</summary>
     public void AddLoss(ulong count, string reason)
     {
         if (count > 0)
@@ -96,7 +102,7 @@ internal sealed class RowAudit
         }
     }
 
-    /// <summary>Checks the rows as a whole, after the last result. Returns the entries that had to wait for it.</summary>
+    /// <summary>Checks the rows as a whole, after the last result. Returns the deferred entries for the list of missing URLs.</summary>
     public List<MissingUrl> Finish()
     {
         if (_totals.Rows < _rules.RowsMin)
@@ -121,7 +127,7 @@ internal sealed class RowAudit
             );
         }
 
-        // Several checks can hold one URL, and any of them can lose it.
+        // Several checks can defer the same URL. It counts as lost if any of them says so.
         List<MissingUrl> all =
         [
             .. _rooms.Finish(),

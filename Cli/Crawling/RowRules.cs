@@ -8,9 +8,11 @@ internal sealed record RowRules
 
     public ulong RowsMin { get; init; }
 
-    /// <summary>The URLs that may be lost.</summary>
+    /// <summary>How many URLs may fail to reach the output before it counts as incomplete (<c>--accept-loss</c>).</summary>
     public Allowance Loss { get; init; }
 
-    /// <summary>The fall against the earlier file that is accepted; null for the default rules.</summary>
+    /// <summary>
+    /// How far the number of rows or values may drop, compared with the earlier file (<c>--accept-drop</c>); null for the default rules.
+    /// </summary>
     public Allowance? Drop { get; init; }
 }

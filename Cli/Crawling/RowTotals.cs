@@ -3,10 +3,10 @@ namespace Wetware.Cli.Crawling;
 /// <summary>Measures the rows of a file, so that a run can be compared with the one before it.</summary>
 internal sealed class RowTotals(IReadOnlyList<string> names)
 {
-    /// <summary>By default, a fall of up to this many rows is no sharp one, because small files vary more.</summary>
+    /// <summary>By default, a drop of up to this many rows is tolerated whatever its percentage, because small files vary more.</summary>
     private const ulong NoiseRowsMax = 2;
 
-    /// <summary>Characters of a field from which their sum says something.</summary>
+    /// <summary>The fewest characters that a field must have had in total, for a drop in its length to count.</summary>
     private const ulong CharactersMin = 2000;
 
     /// <summary>Distinct values of a field that are counted.</summary>
@@ -37,7 +37,7 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
         }
     }
 
-    /// <summary>Says what has fallen sharply; null if nothing has.</summary>
+    /// <summary>Describes a count that has dropped by more than is accepted, compared with the earlier file; null if none has.</summary>
     /// <param name="earlier">The earlier file, with the same fields.</param>
     /// <param name="accepted">The fall that the user accepts; null for the default.</param>
     public string? FallFrom(RowTotals earlier, Allowance? accepted)
@@ -55,7 +55,7 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
             }
         }
 
-        // A wall that has a heading gives values, but the same ones for every page.
+        // A block page with a heading yields values, but the same ones for every URL.
         if (IsSharp((ulong)earlier._distinct.Count, (ulong)_distinct.Count))
         {
             return $"the distinct rows fell from {earlier._distinct.Count} to {_distinct.Count}";
@@ -71,7 +71,7 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
             }
         }
 
-        // Texts vary more than counts do.
+        // The length of texts varies more than counts do, so it must drop by more than half.
         foreach (var (i, name) in names.Index())
         {
             var (before, now) = (earlier._characters[i], _characters[i]);
@@ -86,7 +86,10 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
         bool IsSharp(ulong before, ulong now) => IsSharpFall(before, now, earlier.Rows, accepted);
     }
 
-    /// <summary>By default, a rare field can vanish: 30 discounts among 1,000 rows say nothing about the other rows.</summary>
+    /// <summary>
+    /// Whether a count has dropped by more than is accepted. By default, the drop must also exceed 5% of the rows, so a rare field can
+    /// vanish: losing 30 discounts among 1,000 rows says nothing about the other rows.
+    /// </summary>
     public static bool IsSharpFall(ulong before, ulong now, ulong rows, Allowance? accepted) =>
         now < before
         && !(accepted ?? s_usual).Covers(before - now, before)

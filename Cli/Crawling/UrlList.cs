@@ -17,7 +17,7 @@ namespace Wetware.Cli.Crawling;
 /// <param name="note">Takes a line for the user.</param>
 internal sealed partial class UrlList(string name, Action<string> note)
 {
-    /// <summary>Characters of a line, with its other columns.</summary>
+    /// <summary>The longest line, in characters, including the columns other than the URL.</summary>
     private const int LineCharactersMax = 64 << 10;
 
     /// <summary>Lines from which the layout is read, and that are read at a time.</summary>
@@ -35,7 +35,10 @@ internal sealed partial class UrlList(string name, Action<string> note)
 
     public ulong Skipped { get; private set; }
 
-    /// <summary>Names the limit if a text can have been refused for its length. An escaped character takes up to nine.</summary>
+    /// <summary>
+    /// Returns a note on the length limit if a text may have been refused for its length. Percent-encoding turns one character into up to
+    /// nine.
+    /// </summary>
     public static string Hint(string text) =>
         9L * text.Length > Crawler.Limits.UrlCharactersMax ? $" of at most {Crawler.Limits.UrlCharactersMax} characters" : "";
 

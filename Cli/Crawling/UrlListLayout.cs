@@ -5,12 +5,13 @@ using Wetware.Core;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Where a list has its URLs. Commas and semicolons are also valid in URLs, so they separate only where the list shows it.
+/// The layout of a list of URLs: its separator, its header, and the column with the URLs. Commas and semicolons are also valid in URLs, so
+/// they count as separators only if the list gives evidence of columns.
 /// </summary>
 /// <param name="Separator">The character between columns; empty if each line is one URL.</param>
 /// <param name="Column">The index of the column with the URLs.</param>
 /// <param name="HeadLines">The lines before the first URL: a title and a header.</param>
-/// <param name="ColumnsMax">The cells of a line. With more, a URL may have been divided.</param>
+/// <param name="ColumnsMax">The most cells that a line may have. In a line with more, a URL may have been split at a separator.</param>
 internal sealed partial record UrlListLayout(string Separator, int Column, int HeadLines, int ColumnsMax)
 {
     public const string Separators = "\t,;|";
@@ -116,7 +117,7 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
             && (isCsv || !first.Contains('?', StringComparison.Ordinal));
     }
 
-    /// <summary>Whether a line has something that one URL would not have.</summary>
+    /// <summary>Whether a line shows that a separator divides columns, because the line cannot be a single URL.</summary>
     private static bool ShowsColumns(string row, string separator) =>
         CsvCells.Split(row, separator) is [var first, .. var others]
         && (

@@ -6,13 +6,16 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Holds a list of start URLs in a temporary file, so that also one from a pipe can be compared before it is used.</summary>
+/// <summary>
+/// Buffers a list of start URLs in a temporary file, so that its digest is known before the crawl starts, even if the list comes from a
+/// pipe.
+/// </summary>
 internal sealed class UrlSpool : IDisposable
 {
     private FileStream? _file;
     private UInt128 _sum;
 
-    /// <summary>The same for the same URLs in any order.</summary>
+    /// <summary>A digest of the URLs that does not depend on their order.</summary>
     public string Digest => _sum.ToString("x", CultureInfo.InvariantCulture);
 
     public async Task FillAsync(IAsyncEnumerable<CrawlSeed> seeds)

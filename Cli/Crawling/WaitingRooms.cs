@@ -4,21 +4,21 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Finds the URLs that a temporary redirect leads to a page with neither values nor links. Only one of them gets that page. The others
-/// only know that their target has another result, which can come later.
+/// Finds URLs that are temporarily redirected to a waiting room: a page with neither extracted values nor links. If several URLs lead
+/// there, only one result contains that page. The other results only name their target, whose result can arrive later.
 /// </summary>
 internal sealed class WaitingRooms
 {
-    /// <summary>Bytes of a response that is only a message, although it is not HTML.</summary>
+    /// <summary>The largest response other than HTML, in bytes, that counts as a mere notice.</summary>
     public const int MessageBytesMax = 256;
 
-    /// <summary>Bytes of a page that is only a message, although nofollow hides whether it has links.</summary>
+    /// <summary>The largest HTML page, in bytes, that counts as a mere notice if nofollow hides whether it has links.</summary>
     private const int NoticeBytesMax = 4096;
 
     private readonly HashSet<long> _deadEnds = [];
     private readonly List<(MissingUrl Entry, string Target)> _redirects = [];
 
-    /// <summary>Whether a result is a page that leads nowhere in its site, and could have been one that does.</summary>
+    /// <summary>Whether a result is a page without links into its site, although a page of its type could have some.</summary>
     public static bool HasNoLinks(PageItem item) =>
         item is { Outcome: PageOutcome.Page, Links: 0, Skipped: { Filtered: 0, TooDeep: 0, NoFollow: 0 }, IsGuess: false }
         && (ContentType.IsHtml(item.ContentType) ? !item.NoFollow || item.Length <= NoticeBytesMax : item.Length <= MessageBytesMax)

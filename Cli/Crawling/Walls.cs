@@ -4,22 +4,25 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Finds walls (block, login or waiting pages served in place of the content) that nothing declares, without an earlier file, by
-/// comparing each page with its siblings. A page may lack values: a product can be sold out, and a category can be empty. But such
-/// a page still has the navigation of its site, and a body of its own. A wall lacks one of the two.
+/// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares. It needs no earlier file:
+/// it compares each page with its siblings, the pages of the same kind on the same host. A real page may have no extracted values, such as
+/// a sold-out product or an empty category. But it still has the site's navigation links and a unique body. A wall is missing one of the
+/// two.
 /// </summary>
 internal sealed class Walls(CrawlRequest request, MissingRows missing)
 {
-    /// <summary>URLs with the same answer that are no coincidence.</summary>
+    /// <summary>The fewest URLs with the same response for that to count as a sign of a wall.</summary>
     private const int AlikeMin = 3;
 
-    /// <summary>Pages with links that show what is usual.</summary>
+    /// <summary>The fewest pages with links from which it is concluded that links are usual.</summary>
     private const int LinkedMin = 2;
 
-    /// <summary>Bytes of a page that is made from the template of a site.</summary>
+    /// <summary>The smallest size, in bytes, of a page that is assumed to be made from the site's template.</summary>
     private const ulong TemplateBytesMin = 2048;
 
-    /// <summary>Scripts and styles of a wall, which count as links if the crawl follows assets.</summary>
+    /// <summary>
+    /// The most scripts and style sheets that a wall is expected to load. They count as links if the crawl follows assets.
+    /// </summary>
     private const uint AssetsMax = 2;
 
     private readonly int _fields = request.Extract.Names.Count;
@@ -80,7 +83,7 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
         return true;
     }
 
-    /// <summary>The entries that have waited.</summary>
+    /// <summary>Returns the deferred entries for the list of missing URLs, including one for each wall.</summary>
     public IEnumerable<MissingUrl> Finish()
     {
         var (bodies, looks) = (Repeated(static one => one.Body), Repeated(static one => one.Look));
@@ -99,7 +102,10 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
     private static T Get<T>(Dictionary<string, T> all, string key)
         where T : new() => all.TryGetValue(key, out var one) ? one : all[key] = new();
 
-    /// <summary>Equal for the URLs that one page tends to have: "/p/mug", "/sale/mug" and "/p/mug?colour=red", but not "/p?id=1" and "/p?id=2".</summary>
+    /// <summary>
+    /// A key that is equal for URLs that are probably aliases of one page: "/p/mug", "/sale/mug" and "/p/mug?colour=red", but not "/p?id=1"
+    /// and "/p?id=2".
+    /// </summary>
     private static string NameOf(CanonicalUrl url)
     {
         var path = url.Path.TrimEnd('/');
@@ -140,7 +146,7 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
             return "other URLs have the same answer, with fewer values than their siblings";
         }
 
-        // A file with a date is what the site has stored under this URL.
+        // A response with Last-Modified is taken for a static file of the site, and not for a wall.
         if (!page.IsBare || page.IsFile)
         {
             return null;
@@ -182,7 +188,7 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
         /// <summary>The pages with links.</summary>
         public long Linked { get; private set; }
 
-        /// <summary>The fewest values of such a page that has any; 0 if none has.</summary>
+        /// <summary>The fewest extracted values on a page that has both links and values; 0 if there is no such page.</summary>
         public int LinkedValuesMin { get; private set; }
 
         public ulong LinkedBytesMin { get; private set; } = ulong.MaxValue;
@@ -199,7 +205,10 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
         }
     }
 
-    /// <summary>A page that lacks links or values, with its entry if it is a wall, and if it is none.</summary>
+    /// <summary>
+    /// A page without links or with too few values. <c>Page</c> is its entry in the list of missing URLs if it is a wall, and
+    /// <c>Otherwise</c> its entry if it is not.
+    /// </summary>
     private sealed record Suspect(MissingUrl Page, MissingUrl? Otherwise, Site Site, Family Family, int Values)
     {
         /// <summary>Whether it has no links.</summary>

@@ -47,7 +47,7 @@ internal static class ListCommand
             && !QueryParser.TryParse(string.Join(' ', words.Select(Quote)), out query, out _)
         )
         {
-            // The caret needs its own lines.
+            // The error has several lines, with a caret under the mistake, so it starts on a new line.
             await Console.Error.WriteLineAsync($"ww: bad query\n{error}").ConfigureAwait(false);
             return ExitCode.Usage;
         }
@@ -84,7 +84,7 @@ internal static class ListCommand
             ? $"{word[..at]}\"{word[at..].Replace("\"", "\"\"", StringComparison.Ordinal)}\""
             : word;
 
-    /// <summary>A mistyped label must not look like an empty result.</summary>
+    /// <summary>Fails if the query names a label that no node has, so that a mistyped label does not look like an empty result.</summary>
     private static async Task RequireLabelsAsync(WetwareSession session, Query query, TimeSpan timeout, CancellationToken stop)
     {
         var all = RequestTimeout.WithinAsync(timeout, limit => session.QueryAsync(Query.All, limit), stop);

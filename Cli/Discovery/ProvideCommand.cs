@@ -94,7 +94,7 @@ internal static class ProvideCommand
         }
     }
 
-    /// <summary>A service has no default host or port.</summary>
+    /// <summary>Parses the address of a service. Both host and port are required, because a service has no defaults.</summary>
     private static Multiaddr? Read(string text, out string? error)
     {
         error = "write host:port, as in 10.0.0.7:25, or a multiaddr";

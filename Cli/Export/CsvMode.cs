@@ -3,7 +3,7 @@ namespace Wetware.Cli.Export;
 /// <summary>For whom a CSV file is written.</summary>
 internal enum CsvMode
 {
-    /// <summary>Formulas are guarded, and control characters escaped.</summary>
+    /// <summary>Cells that a spreadsheet would read as formulas get an apostrophe in front, and control characters are escaped.</summary>
     Safe,
 
     /// <summary>As <see cref="Safe"/>, after the byte order mark by which Excel recognizes UTF-8.</summary>

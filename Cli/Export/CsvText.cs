@@ -3,11 +3,15 @@ using System.Text;
 
 namespace Wetware.Cli.Export;
 
-/// <summary>Writes CSV (RFC 4180). Unless it is raw, a site's text stays text, in a spreadsheet and in a terminal.</summary>
+/// <summary>
+/// Writes CSV (RFC 4180). Except in raw mode, values are escaped so that a site's text cannot act as a spreadsheet formula or control a
+/// terminal.
+/// </summary>
 internal static class CsvText
 {
     /// <summary>
-    /// Where a cell can begin. A spreadsheet that splits at semicolons or tabs does not see our quotes, nor a line end in them.
+    /// The characters after which a spreadsheet may start a new cell. One that splits at semicolons or tabs ignores our quotes, even around
+    /// a line end.
     /// </summary>
     private const string Breaks = ";\t\r\n";
 

@@ -9,7 +9,7 @@ namespace Wetware.Cli.Export;
 /// <summary>
 /// Writes results to numbered files, each archive with its CDXJ index. A checkpoint file says how far they are complete. A later export
 /// cuts off what follows the checkpoint and continues there, so each result is in the files once, wherever the process was killed.
-/// Invariant: the bytes that a checkpoint counts are on disk before it is.
+/// Invariant: the bytes that a checkpoint counts are on disk before the checkpoint is.
 /// </summary>
 internal sealed class FolderSink : IResultSink
 {
@@ -29,7 +29,10 @@ internal sealed class FolderSink : IResultSink
     /// <param name="source">Describes the crawl and the filters. An export continues only with the same ones.</param>
     /// <param name="fileBytes">The size from which the next result starts a new file.</param>
     /// <param name="header">The first bytes of a file with a name.</param>
-    /// <param name="incarnation">The incarnation of the cluster; zero if unknown. In another one, offsets stand for other results.</param>
+    /// <param name="incarnation">
+    /// The id of the cluster's history, which a restore or recovery changes; zero if unknown. After such a change, the same offsets stand
+    /// for other results.
+    /// </param>
     public FolderSink(string stem, ResultFormat format, string source, long fileBytes, Func<string, byte[]> header, ulong incarnation = 0)
     {
         (_stem, _fileBytes, _header) = (Path.GetFullPath(stem), fileBytes, header);

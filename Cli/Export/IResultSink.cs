@@ -11,7 +11,7 @@ internal interface IResultSink : IDisposable
     /// <summary>Takes the bytes of the result at an offset, and its entry for the index if it is part of an archive.</summary>
     void Write(ulong offset, ReadOnlySpan<byte> bytes, ArchivedResponse? entry = null);
 
-    /// <summary>Makes all that was written visible, because no more results are there now.</summary>
+    /// <summary>Makes everything written so far visible to readers. Called when no further results are available for the moment.</summary>
     void Flush();
 
     /// <summary>Completes the export, also one that was interrupted.</summary>

@@ -16,24 +16,26 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
     private readonly Redirects _redirects = new(normalization);
 
     /// <summary>
-    /// Whether it only adds files. An incomplete run would overwrite pages with block or login pages, and point their links back at
-    /// the site.
+    /// Whether the mirror only adds files, and replaces none. Otherwise an incomplete run could overwrite pages with block or login pages,
+    /// and point their links back at the site.
     /// </summary>
     public bool KeepsEarlier { get; set; }
 
-    /// <summary>The files that it has not replaced for that reason.</summary>
+    /// <summary>The number of existing files that were not replaced because of <c>KeepsEarlier</c>.</summary>
     public ulong Kept { get; private set; }
 
     /// <summary>The responses that were left out, because their files would be wrong.</summary>
     public ulong Incomplete { get; private set; }
 
-    /// <summary>Those of them whose results show no fault.</summary>
+    /// <summary>The number of those left-out responses whose crawl results report no error.</summary>
     public ulong Unreadable { get; private set; }
 
     /// <summary>The references that, by their extensions, name assets which the mirror lacks.</summary>
     public ulong RemoteAssets { get; private set; }
 
-    /// <summary>The names do not depend on the order of the crawl, so a later mirror replaces the same files.</summary>
+    /// <summary>
+    /// The file path of each URL. Names are assigned in sorted order, not in crawl order, so that a later mirror replaces the same files.
+    /// </summary>
     private Dictionary<string, string> Paths
     {
         get
@@ -84,7 +86,7 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
 
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
 
-        // A rename also replaces a link, which must not lead the bytes elsewhere. No name of the site starts with a dot.
+        // Write a hidden file and rename it: a rename replaces a symbolic link instead of following it. No mirrored name starts with a dot.
         var temporary = OutputFile.Hidden(path, "new");
         File.Delete(temporary);
         await File.WriteAllBytesAsync(temporary, Rewrite(key, body), CancellationToken.None).ConfigureAwait(false);

@@ -6,8 +6,8 @@ using Wetware.Crawler;
 namespace Wetware.Cli.Export;
 
 /// <summary>
-/// Names the files of a mirror: HOST/PATH. A site chooses the names, so none leaves the folder, hides, names a device or
-/// takes the place of another, also on a disk that ignores case.
+/// Names the files of a mirror: HOST/PATH. The site controls its URLs, so names are sanitized. No name leaves the folder, is hidden, names
+/// a device or collides with another, even on a disk that ignores case.
 /// </summary>
 internal sealed class MirrorNames
 {
@@ -50,7 +50,9 @@ internal sealed class MirrorNames
         return path;
     }
 
-    /// <summary>The extension that a name lacks, or null. On disk, it is all that tells a browser the type.</summary>
+    /// <summary>
+    /// The extension to append for a media type; null if none is needed. For a file on disk, only the extension tells a browser the type.
+    /// </summary>
     private static string? ExtensionFor(string mediaType, string extension) =>
         (mediaType, extension) switch
         {

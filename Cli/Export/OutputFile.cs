@@ -5,8 +5,8 @@ using Wetware.Core.Files;
 namespace Wetware.Cli.Export;
 
 /// <summary>
-/// A file that is written beside its place, and takes that place only when it is committed. Standard output, pipes and devices get their
-/// bytes at once.
+/// An output file that is written under a temporary name, and renamed to its path when it is committed. Standard output, pipes and devices
+/// are written directly.
 /// </summary>
 internal sealed class OutputFile : IDisposable
 {
@@ -67,7 +67,7 @@ internal sealed class OutputFile : IDisposable
     /// <summary>The file that is replaced, without links.</summary>
     public string Target => _target;
 
-    /// <summary>Not for standard output.</summary>
+    /// <summary>The stream of the file. Do not use it if the output is standard output.</summary>
     public Stream Stream => _file!;
 
     /// <summary>A hidden file beside another one.</summary>

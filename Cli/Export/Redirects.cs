@@ -3,10 +3,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Export;
 
-/// <summary>Knows from the results of a crawl where each link ends.</summary>
+/// <summary>Records the redirects in the results of a crawl, to resolve a link to its final URL.</summary>
 internal sealed class Redirects(UrlNormalization normalization)
 {
-    /// <summary>Results that lead to each other, as many as the redirects that browsers follow. More are a loop.</summary>
+    /// <summary>The longest chain of redirects that is followed, as in browsers. A longer chain is taken for a loop.</summary>
     private const int StepsMax = 20;
     private readonly Dictionary<string, string> _targets = new(StringComparer.Ordinal);
 

@@ -103,7 +103,9 @@ internal static class HealthCommand
         Console.WriteLine(result.ToJsonString());
     }
 
-    /// <summary>Returns null if the node does not show its cluster. That changes no verdict.</summary>
+    /// <summary>
+    /// Reads the health of all members. Returns null if the node does not provide it, which does not affect the exit code.
+    /// </summary>
     private static async Task<JsonNode?> TryGatherAsync(string? url, Connector connector, List<string> warnings, CancellationToken stop)
     {
         try

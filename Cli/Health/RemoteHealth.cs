@@ -4,7 +4,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Cli.Health;
 
-/// <summary>Decodes the health of a node. Those up to release 0.3.3 send only text, whose wording can no longer change.</summary>
+/// <summary>Decodes the health of a node. Nodes up to release 0.3.3 send only text, whose wording can no longer change.</summary>
 internal static class RemoteHealth
 {
     private const string NoCommands = " stores no commands: ";

@@ -94,7 +94,8 @@ internal static class StatusCommand
         {
             foreach (var condition in groups.SelectMany(static group => group.Conditions))
             {
-                // The note above has the message, but several members can have the same kind of condition.
+                // Omit a message that the note above already shows. The message of another member is kept, because several members can have
+                // the same kind of condition.
                 var isOwn = condition.Replica == groups[0].Node || condition.Replica == NodeId.None;
                 var message = isOwn && ConditionText.IsNoted(condition) ? "" : condition.Message + "; ";
                 Console.WriteLine(Printable.Of($"{ConditionDisplay.Title(condition)}: {message}{condition.Remedy}"));

@@ -89,7 +89,7 @@ internal static class CompletionCommand
         return command;
     }
 
-    /// <summary>The words that can end a line. Without any, the shell offers files.</summary>
+    /// <summary>The completions for the last word of a command line. If there are none, the shell offers file names.</summary>
     private static IEnumerable<(string Word, string Help)> Suggest(Command root, string line)
     {
         var words = line.TrimStart().Split(' ');

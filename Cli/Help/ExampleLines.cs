@@ -7,7 +7,7 @@ internal static class ExampleLines
 {
     private const string Folder = "Examples/";
 
-    /// <summary>The examples of a group of commands.</summary>
+    /// <summary>The most examples in the help of a group of commands.</summary>
     private const int GroupCountMax = 4;
 
     /// <summary>All examples, each with the comment before it, or an empty one.</summary>

@@ -10,7 +10,10 @@ namespace Wetware.Cli.Help;
 /// <param name="width">The columns of the terminal.</param>
 internal sealed class HelpText(int width)
 {
-    /// <summary>A longer term has its text in the next line.</summary>
+    /// <summary>
+    /// The widest option or command name that shares a line with its description. After a wider one, the description starts on the next
+    /// line.
+    /// </summary>
     private const int TermCharsMax = 34;
 
     private readonly StringBuilder _text = new();

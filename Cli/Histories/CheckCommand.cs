@@ -5,7 +5,10 @@ using Wetware.Linearizability;
 
 namespace Wetware.Cli.Histories;
 
-/// <summary><c>ww check</c>: decides whether a recorded history is linearizable. Exit code 1 has no other meaning here.</summary>
+/// <summary>
+/// <c>ww check</c>: decides whether a recorded history is linearizable. Exit code 1 means only that it is not, never that the command
+/// failed.
+/// </summary>
 internal sealed class CheckCommand
 {
     private readonly Argument<string> _history = new("history")

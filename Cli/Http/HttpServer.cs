@@ -106,7 +106,7 @@ internal sealed class HttpServer : IAsyncDisposable
         // The empty builder reads no files and no variables, which could open other ports.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore().AddSingleton<IHostLifetime, NoSignals>().AddSingleton<PrometheusMetrics>();
-        // Only bugs are logged: a stranger can cause any number of the other messages.
+        // Log only errors, which indicate bugs. An unauthenticated client can cause any number of the other messages.
         builder.Logging.AddProvider(new Forwarded(logs)).SetMinimumLevel(LogLevel.None).AddFilter("Microsoft.AspNetCore", LogLevel.Error);
         builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = PortLimits.InputBytesMax);
         builder.Services.RemoveAll<IConnectionListenerFactory>().AddSingleton<SocketTransportFactory>().AddSingleton<HttpConnections>();

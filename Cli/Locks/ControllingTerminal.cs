@@ -14,13 +14,15 @@ internal sealed class ControllingTerminal(int group) : IDisposable
         context.Cancel = true
     );
 
-    /// <summary>False in a pipeline, whose other programs may need the terminal. Then the command gets it at its first use.</summary>
+    /// <summary>
+    /// Whether no other program needs the terminal. False in a pipeline; the command is then given the terminal only when it first uses it.
+    /// </summary>
     public static bool IsUnshared =>
         Posix.IsTerminal(0) == 1 && (Posix.IsTerminal(1) == 1 || Posix.Seek(1, 0, (int)SeekOrigin.Current) >= 0);
 
     public bool IsLent => Posix.GetForeground(_file) == group;
 
-    /// <summary>Returns false if ww is in the background.</summary>
+    /// <summary>Makes the command's process group the terminal's foreground group. Returns false if ww is in the background.</summary>
     public bool TryLend() => IsLent || (Posix.GetForeground(_file) == Posix.OwnGroup() && Posix.SetForeground(_file, group) == 0);
 
     public void TakeBack()

@@ -18,23 +18,30 @@ internal static class GuardedProcess
     /// <summary>The most that a process without privileges can make a pipe hold on Linux.</summary>
     private const int PipeBytesMax = 1 << 20;
 
-    /// <summary>How long the command can take to end after an interruption. It is less than <see cref="Interruption"/> gives ww.</summary>
+    /// <summary>
+    /// How long the command can take to end after an interruption. It is shorter than the time after which <see cref="Interruption"/> ends
+    /// ww itself.
+    /// </summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long killed processes can take to vanish. Then they belong to another user, or hang in the kernel.</summary>
+    /// <summary>
+    /// How long to wait for killed processes to disappear. Any that remain belong to another user, or hang in the kernel.
+    /// </summary>
     private static readonly TimeSpan s_killMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long ww waits in silence for the output of an ended command.</summary>
+    /// <summary>How long ww waits for the remaining output of an ended command before it prints a notice.</summary>
     private static readonly TimeSpan s_lastOutput = TimeSpan.FromSeconds(1);
 
-    /// <summary>No system call waits for a process group to become empty.</summary>
+    /// <summary>The interval for polling the process group, because no system call waits for a group to become empty.</summary>
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Returns the exit code of the command, or a failure if the lock was lost before its end.</summary>
     /// <param name="program">The program and its arguments.</param>
-    /// <param name="held">The lock. It is released when the last process of the command has ended, or has been left.</param>
+    /// <param name="held">
+    /// The lock. It is released when the last process of the command has ended, or when the remaining processes are left to run without it.
+    /// </param>
     /// <param name="leftovers">What happens to the processes that outlast the first one.</param>
-    /// <param name="output">Takes the standard output instead, if it is not null.</param>
+    /// <param name="output">Receives the command's standard output; null to let the command inherit that of ww.</param>
     /// <param name="interrupted">Asks the command to end.</param>
     public static async Task<int> RunAsync(
         string[] program,
@@ -94,10 +101,13 @@ internal static class GuardedProcess
         }
     }
 
-    /// <summary>Waits until the group is empty or released, or has outlived both the lock and its own killing.</summary>
+    /// <summary>
+    /// Supervises the command's process group until it is empty or is left to run on. It gives up if the lock is lost and the processes
+    /// survive being killed.
+    /// </summary>
     private static async Task SuperviseAsync(IProcessGroup group, LockHandle held, Leftovers leftovers, CancellationToken interrupted)
     {
-        // A fifth of the time to live is left when the lock counts as lost. The command gets half of that.
+        // A fifth of the time to live is left when the lock counts as lost. The command gets half of that time to end before it is killed.
         var tenth = held.Lease.TimeToLive / 10;
         var clock = Stopwatch.StartNew();
         var nextDeadline = tenth;

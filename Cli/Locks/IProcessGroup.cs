@@ -20,7 +20,7 @@ internal interface IProcessGroup : IDisposable
     /// <summary>Asks all processes to end. Where the system has no such request, it kills them.</summary>
     void Terminate();
 
-    /// <summary>The same, as Ctrl+C does.</summary>
+    /// <summary>Asks all processes to end, as Ctrl+C does.</summary>
     void Interrupt() => Terminate();
 
     void Kill();

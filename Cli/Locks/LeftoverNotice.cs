@@ -3,13 +3,15 @@ using Wetware.Cli.ConsoleIO;
 
 namespace Wetware.Cli.Locks;
 
-/// <summary>Names the processes that keep a lock held after its command has ended. It starts at that end.</summary>
+/// <summary>
+/// Names the processes that keep a lock held after its command has ended. Create it when the command's first process ends.
+/// </summary>
 internal sealed class LeftoverNotice(string lockName, Leftovers leftovers)
 {
     /// <summary>The processes that one line names. Further ones are counted.</summary>
     private const int NamedMax = 10;
 
-    /// <summary>The last steps of a script end without a notice.</summary>
+    /// <summary>The delay before the first notice, so that processes which end soon after the command cause none.</summary>
     private static readonly TimeSpan s_first = TimeSpan.FromSeconds(1);
 
     /// <summary>How often the processes are listed. A list is printed only if it has changed.</summary>
@@ -45,7 +47,7 @@ internal sealed class LeftoverNotice(string lockName, Leftovers leftovers)
         }
         catch (IOException)
         {
-            // The command stays guarded, although nobody reads the notice.
+            // The notice cannot be written. Stop printing it, but keep supervising the command.
             _due = TimeSpan.MaxValue;
         }
     }

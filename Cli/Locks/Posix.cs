@@ -17,7 +17,7 @@ internal static partial class Posix
     public const nint DefaultAction = 0;
     public const nint Ignore = 1;
 
-    /// <summary>Words that hold any of the opaque structures, on all systems.</summary>
+    /// <summary>A buffer size, in 64-bit words, that is enough for any of the opaque C structures on all systems.</summary>
     public const int OpaqueWords = 128;
 
     public static int SigUsr1 => OperatingSystem.IsLinux() ? 10 : 30;

@@ -20,7 +20,10 @@ internal sealed class UnixProcessGroup : IProcessGroup
     private const int SignalBits = 0x7f;
     private const int SignalExit = 128;
 
-    /// <summary>The pause before a stopped command continues. Without a shell above ww, it can stop again at once.</summary>
+    /// <summary>
+    /// The pause before a stopped command continues. Without a shell that controls ww as a job, the command can stop again at once, so the
+    /// pause prevents a busy loop.
+    /// </summary>
     private static readonly TimeSpan s_resumePause = TimeSpan.FromMilliseconds(50);
 
     private readonly TaskCompletionSource<int> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -38,7 +41,8 @@ internal sealed class UnixProcessGroup : IProcessGroup
     /// <exception cref="System.ComponentModel.Win32Exception">The command cannot be started.</exception>
     public UnixProcessGroup(ProcessStartInfo start, LockHandle held, TimeSpan deadline)
     {
-        // Otherwise the runtime can take the exit code, and orphans stay in the group as zombies where nothing reaps them.
+        // Remove the runtime's SIGCHLD handler, which could reap the command and consume its exit code. On Linux, also adopt orphans, which
+        // would stay in the group as zombies if nothing else reaped them.
         Posix.SetAction(Posix.SigChld, Posix.DefaultAction);
         if (OperatingSystem.IsLinux())
         {
@@ -49,14 +53,15 @@ internal sealed class UnixProcessGroup : IProcessGroup
         (Output, _held) = (pipe, held);
         string[] environment = [.. start.Environment.Select(static one => $"{one.Key}={one.Value}")];
 
-        // The first call compiles the code, so that the command is unwatched only for one write.
+        // Call it once before the start, so that it is already JIT-compiled. The command then runs without the watchdog only for the time
+        // of one write.
         SetDeadline(deadline);
         _leader = PosixSpawn.Start([start.FileName, .. start.ArgumentList], environment, pipe?.ClientSafePipeHandle, stream: 1);
         _groups.Add(_leader);
         SetDeadline(deadline);
         pipe?.ClientSafePipeHandle.Dispose();
 
-        // ww must go on renewing while it is in the background.
+        // Ignore the terminal's stop signals, because ww must go on renewing the lock while it is in the background.
         Posix.SetAction(Posix.SigTtin, Posix.Ignore);
         Posix.SetAction(Posix.SigTtou, Posix.Ignore);
         _terminal = new(_leader);
@@ -127,7 +132,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
         }
     }
 
-    /// <summary>A stopped process must continue to handle a signal.</summary>
+    /// <summary>Sends a signal. While the lock is held, it also sends SIGCONT, because a stopped process handles no signal.</summary>
     private void Ask(int signal)
     {
         Signal(signal);
@@ -187,7 +192,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
 
             _isInterruptedAtTerminal = signal == Posix.SigInt && _terminal.IsLent && !_isInterruptedByWw;
 
-            // Processes in the background ignore Ctrl+C, so from here on it is for ww.
+            // The first process has ended. The remaining background processes ignore Ctrl+C, so give the terminal back to ww.
             _terminal.TakeBack();
             if (_isInterruptedAtTerminal)
             {

@@ -38,7 +38,7 @@ internal sealed class Watchdog : IDisposable
     public void Watch(IEnumerable<int> groups, TimeSpan left) =>
         Send(string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, left.TotalSeconds):0.000} {string.Join(' ', groups)}"));
 
-    /// <summary>Ends it without a kill, because the numbers of empty groups can be reused.</summary>
+    /// <summary>Tells the watchdog to exit without killing anything, because the ids of empty process groups can be reused.</summary>
     public void Dismiss()
     {
         Send("done");

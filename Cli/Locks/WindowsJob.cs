@@ -79,7 +79,9 @@ internal sealed partial class WindowsJob : IProcessGroup
         }
     }
 
-    /// <summary>A job has no limit on wall time, and no console suspends a process.</summary>
+    /// <summary>
+    /// Does nothing. A job object has no limit on wall time, and a Windows console does not suspend ww, so no deadline is needed.
+    /// </summary>
     public void SetDeadline(TimeSpan left) { }
 
     public void Dispose() => _process.Dispose();
@@ -107,7 +109,7 @@ internal sealed partial class WindowsJob : IProcessGroup
 
     private bool TrySetFlags(uint flags)
     {
-        // In JOBOBJECT_EXTENDED_LIMIT_INFORMATION, the flags follow two times.
+        // In JOBOBJECT_EXTENDED_LIMIT_INFORMATION, the flags follow two 64-bit time limits.
         var limits = new byte[Environment.Is64BitProcess ? 144 : 112];
         MemoryMarshal.Write(limits.AsSpan(2 * sizeof(long)), flags);
         return Set(_job, ExtendedLimits, limits, limits.Length);

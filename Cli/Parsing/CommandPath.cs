@@ -46,7 +46,10 @@ internal static class CommandPath
     /// <summary>The options of a command and of all below it.</summary>
     public static IEnumerable<Option> OptionsBelow(Command command) => command.Options.Concat(command.Subcommands.SelectMany(OptionsBelow));
 
-    /// <summary>The command is not known yet, and a name can be a flag in one command and take a value in another.</summary>
+    /// <summary>
+    /// Whether an option consumes the next word as its value. The command is not known yet, and the same name can be a flag in one command
+    /// and take a value in another.
+    /// </summary>
     private static bool TakesNext(List<Command> path, string name, string next)
     {
         Option[] own = [.. path.SelectMany(static command => command.Options).Where(option => IsNamed(option, name))];

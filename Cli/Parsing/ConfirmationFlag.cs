@@ -2,7 +2,10 @@ using System.CommandLine;
 
 namespace Wetware.Cli.Parsing;
 
-/// <summary>A flag that confirms a dangerous change. Only the command line sets it, so that the WW_OPEN of a node confirms nothing.</summary>
+/// <summary>
+/// A flag that confirms a dangerous change. Only the command line sets it, so that a variable meant for a node, such as WW_OPEN, confirms
+/// nothing by accident.
+/// </summary>
 internal sealed class ConfirmationFlag : Option<bool>
 {
     public ConfirmationFlag(string description, string name, params string[] aliases)

@@ -8,7 +8,7 @@ internal sealed class ResponseFiles
 {
     private const int BytesMax = 1 << 20;
 
-    /// <summary>Files for one command line. It ends a file that names itself.</summary>
+    /// <summary>The most argument files for one command line. The limit stops a file that includes itself.</summary>
     private const int CountMax = 16;
 
     private int _count;

@@ -6,7 +6,7 @@ namespace Wetware.Cli.Parsing;
 /// <summary>Says what a user may have meant by an unknown word.</summary>
 internal static class Suggestions
 {
-    /// <summary>The verbs that tools have for one action.</summary>
+    /// <summary>Sets of verbs that other tools use for the same action.</summary>
     private static readonly string[][] s_synonyms =
     [
         ["ls", "list", "dir", "keys", "nodes", "peers"],

@@ -146,7 +146,9 @@ internal sealed class WordReader
         Line.Add(option, value);
     }
 
-    /// <summary>A shell variable that is not set leaves an option without its value, and the next option must not take its place.</summary>
+    /// <summary>
+    /// Whether the next word is an option's value. A known option never is: an unset shell variable can leave an option without its value.
+    /// </summary>
     private bool IsValue(Option option, string next) =>
         SymbolValues.IsFlag(option) ? IsTruthValue(option, next)
         : option.Arity.MinimumNumberOfValues > 0 ? next != "--" && !(IsOption(next) && Find(next.Split('=')[0]) is not null)
@@ -191,7 +193,7 @@ internal sealed class WordReader
         return false;
     }
 
-    /// <summary>Says how a word was read, if it can also be the data that would otherwise come from standard input.</summary>
+    /// <summary>Adds a note on how a word was interpreted, if the user could also have meant it as the value or message to send.</summary>
     private void NoteIfData(string word, string reading, int laterArguments)
     {
         if (laterArguments == 0 && Line.NextArgument is { Name: "value" or "message" } data)
@@ -200,7 +202,9 @@ internal sealed class WordReader
         }
     }
 
-    /// <summary>Release 0.1.0 read <c>@file</c> as a file of arguments wherever it stood.</summary>
+    /// <summary>
+    /// Adds a note if <c>@file</c> is read as text although that file exists. Release 0.1.0 read it as a file of arguments in any position.
+    /// </summary>
     private void NoteIfFile(string word, bool isData, string remedy)
     {
         if (!isData && word is ['@', .. var path] && File.Exists(path))

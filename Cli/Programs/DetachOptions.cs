@@ -39,7 +39,10 @@ internal sealed class DetachOptions
 
     public Option[] All => [_count, _timeToLive, _restart, _folder];
 
-    /// <summary>Changes what the command line names. A query or a count frees a program from its node.</summary>
+    /// <summary>
+    /// Applies the given options to a program's specification, and keeps the rest. With a query or a count, the program is no longer pinned
+    /// to one node.
+    /// </summary>
     public ProgramSpec Apply(ParseResult parsed, ProgramSpec spec, string? on, string? at)
     {
         if (!string.IsNullOrWhiteSpace(on) && !Protocol.Routing.QueryParser.TryParse(on, out _, out var error))

@@ -7,8 +7,9 @@ using Wetware.Rpc;
 namespace Wetware.Cli.Programs;
 
 /// <summary>
-/// The root of all anchors, for a program on a client. A path that starts with a peer id leads to that node over a connection of its own.
-/// So what the program starts there does not end with the client's first node. Other paths go through the first node.
+/// The root of all anchors (named slots in the nodes' memory, addressed by path), for a program that runs on a client. The "first node" is
+/// the one to which the client is connected. A path that starts with a peer id leads to that node over a connection of its own. So what the
+/// program starts there does not end with the client's first node. Other paths go through the first node.
 /// </summary>
 /// <param name="first">The peer id of the first node.</param>
 /// <param name="root">The root anchor of the first node. Owned.</param>

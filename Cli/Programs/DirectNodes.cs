@@ -8,7 +8,7 @@ namespace Wetware.Cli.Programs;
 /// <summary>The connections of a client to further nodes, each opened at its first use. Safe for concurrent use.</summary>
 /// <param name="client">Has the addresses and the identity. Borrowed.</param>
 /// <param name="grants">The part of the client's rights that the sessions have; empty for all.</param>
-/// <param name="warn">Learns that a node has no connection of its own, and why.</param>
+/// <param name="warn">Called with the reason when no direct connection to a node can be opened.</param>
 internal sealed class DirectNodes(WetwareClient client, IReadOnlyList<string> grants, Action<string> warn) : IAsyncDisposable
 {
     /// <summary>How long the client tries to reach a node. A firewall may drop its packets.</summary>

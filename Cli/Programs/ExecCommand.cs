@@ -91,7 +91,7 @@ internal static class ExecCommand
         var query = Query.All;
         if (on is not null && !QueryParser.TryParse(on, out query, out var error))
         {
-            // The caret needs its own lines.
+            // The error has several lines, with a caret under the mistake, so it starts on a new line.
             await Console.Error.WriteLineAsync($"ww: bad query\n{error}").ConfigureAwait(false);
             return ExitCode.Usage;
         }

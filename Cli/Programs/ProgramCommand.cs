@@ -257,7 +257,9 @@ internal static class ProgramCommand
         }
     }
 
-    /// <summary>The output can be another account's, so it does not control the terminal.</summary>
+    /// <summary>
+    /// Prints an instance's output with its control characters escaped, because the program can belong to another account.
+    /// </summary>
     private static void PrintOutput(ProgramStatus program, ProgramInstance instance, byte[] bytes, bool json)
     {
         var (nodeName, index) = (ProgramDisplay.NodeOf(instance), instance.Index);

@@ -21,7 +21,7 @@ internal sealed class ProgramRun(bool isJson, string? nodeName = null) : IDispos
         ? new ProgramOutput(isError: true)
         : new PrefixedLineWriter(Console.Error, line => $"/{nodeName}  {line}");
 
-    /// <summary>Gives a request the streams. One of several programs has no input.</summary>
+    /// <summary>Attaches the console's streams to a request. If several programs share the console, none gets standard input.</summary>
     public ProcessRequest WithStreams(ProcessRequest request) =>
         request with
         {
@@ -91,7 +91,7 @@ internal sealed class ProgramRun(bool isJson, string? nodeName = null) : IDispos
         return code;
     }
 
-    /// <summary>Prints the lines that have no end.</summary>
+    /// <summary>Prints any last lines that have no line end.</summary>
     public void Dispose()
     {
         _output.Dispose();

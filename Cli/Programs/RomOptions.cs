@@ -89,7 +89,7 @@ internal sealed class RomOptions
     /// <summary>The name of the module's file without its extension; null without a module.</summary>
     public string? Stem(ParseResult parsed) => Path.GetFileNameWithoutExtension(parsed.GetValue(_rom)?.Name);
 
-    /// <summary>Changes what the command line names of a detached program.</summary>
+    /// <summary>Applies the given module, arguments and options to the specification of a detached program, and keeps the rest.</summary>
     public ProgramSpec Apply(ParseResult parsed, ProgramSpec spec, Rom? module) =>
         spec with
         {
@@ -194,7 +194,10 @@ internal sealed class RomOptions
 
     private string[]? Grants(ParseResult parsed) => parsed.GetValue(_dial) ? ["all"] : parsed.GetValue(_grant);
 
-    /// <summary>Behind an equals sign, a comma is a part of the name unless a service follows it.</summary>
+    /// <summary>
+    /// Splits a list of grants at commas. After an equals sign, a comma belongs to the resource's name, unless the name of a service
+    /// follows it.
+    /// </summary>
     private static string[] SplitGrants(string text)
     {
         var grants = new List<string>();

@@ -9,8 +9,8 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Cli.Programs;
 
 /// <summary>
-/// Runs a program without a socket directly on the streams of this process. It can have no children and no capabilities, so it needs no
-/// table of processes, no RPC and no tasks, which took half of the time of a start.
+/// Runs a WebAssembly program that does not import Wetware's RPC socket, directly on the streams of this process. Such a program can have
+/// no children and no capabilities, so it needs no table of processes, no RPC and no tasks, which would double its start time.
 /// </summary>
 internal static class StandaloneProgram
 {

@@ -12,7 +12,7 @@ namespace Wetware.Cli.Queues;
 /// <summary><c>ww queue dead</c>: messages that have used all their attempts.</summary>
 internal static class DeadCommand
 {
-    /// <summary>Messages of a transaction. Work on fewer shows no progress.</summary>
+    /// <summary>The most messages in one transaction. No progress is shown for fewer messages than this.</summary>
     private const int BatchCountMax = QueueLimits.RedriveCountMax;
 
     public static Command Create() =>

@@ -8,7 +8,9 @@ namespace Wetware.Cli.Queues;
 /// <summary>Ends a consumer whose queue stays empty.</summary>
 internal static class IdleLimit
 {
-    /// <summary>The time for a message that is leased to reach the consumer. It can also be another consumer's.</summary>
+    /// <summary>
+    /// The extra time allowed for a leased message to reach this consumer. The lease may also belong to another consumer.
+    /// </summary>
     private static readonly TimeSpan s_delivery = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Passes leases on until none has come for a time.</summary>

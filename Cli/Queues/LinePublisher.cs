@@ -25,7 +25,8 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
         var read = 0L;
         await foreach (var lines in input.SelectMany(static all => all.Chunk(BatchCountMax)).ConfigureAwait(false))
         {
-            // A transaction for several partitions would use outboxes, which cannot report what the partitions refuse.
+            // Send one transaction for each partition. A transaction across partitions would forward its messages later, through outbox
+            // queues, and could not report what a partition refuses.
             var parts = lines.Select(line => (Number: ++read, Bytes: line)).GroupBy(line => queue.Choose(OptionsOf(line.Bytes)));
             try
             {

@@ -42,7 +42,10 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
             : Content(message.Payload);
     }
 
-    /// <summary>Headers from a faulty publisher must not keep a reader from the messages behind them.</summary>
+    /// <summary>
+    /// Formats a message as JSON. Malformed headers are flagged instead of thrown, so that they do not keep a reader from the following
+    /// messages.
+    /// </summary>
     private byte[] Json(
         ulong offset,
         uint attempts,

@@ -63,7 +63,7 @@ internal static class QueueConsumeCommand
     private static async Task<ulong> ConsumeAsync(Func<ConsumeOptions, IAsyncEnumerable<Lease>> leases, ulong countMax, MessageText? text)
     {
         var (acks, count) = (new Queue<Task>(), 0UL);
-        // It leases no more than it prints, because a message that is given back loses its place.
+        // Lease no more messages than will be printed, because a message that is released loses its place in the queue.
         var options = new ConsumeOptions
         {
             Prefetch = Batch,

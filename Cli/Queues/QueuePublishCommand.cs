@@ -74,7 +74,10 @@ internal static class QueuePublishCommand
         return await StandardInput.ReadAllAsync(input, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Further messages with the same key would be duplicates, so nothing is published before the input has ended.</summary>
+    /// <summary>
+    /// Reads the single message for <c>--key</c>. It waits for the end of the input, because further messages with the same key would be
+    /// dropped as duplicates.
+    /// </summary>
     /// <exception cref="WetwareOptionsException">There is not exactly one message.</exception>
     private static async Task<byte[]> OnlyAsync(IAsyncEnumerable<List<byte[]>> messages, CancellationToken stop) =>
         await messages.SelectMany(static arrived => arrived).Take(2).ToArrayAsync(stop).ConfigureAwait(false) switch

@@ -90,7 +90,7 @@ internal sealed class QueueSettings
         });
     }
 
-    /// <summary>The options of a queue, with those that a user has entered.</summary>
+    /// <summary>Returns a queue's options, with those that the user has entered replacing the existing values.</summary>
     public QueueOptions Change(ParseResult parsed, QueueOptions before)
     {
         var entered = Read(parsed);

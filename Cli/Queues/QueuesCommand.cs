@@ -44,7 +44,7 @@ internal static class QueuesCommand
     /// <summary>Adds the options for a connection, and runs a command with the queue that its argument names.</summary>
     /// <param name="command">The command.</param>
     /// <param name="queue">The argument with the name of the queue.</param>
-    /// <param name="run">Its work. The duration limits each answer of the node.</param>
+    /// <param name="run">The command's work. Its TimeSpan argument is the timeout for each answer of the node.</param>
     internal static Command WithPartitions(
         Command command,
         Argument<string> queue,

@@ -3,7 +3,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Queues;
 
-/// <summary>The progress of a removal of more messages than one command removes. Safe for concurrent use.</summary>
+/// <summary>Shows the progress of a removal that is too large for one replicated command. Safe for concurrent use.</summary>
 /// <param name="total">The messages at the start.</param>
 internal sealed class RemovalProgress(long total) : IDisposable
 {

@@ -13,7 +13,10 @@ internal static class SchemaFiles
             File.Exists(path) ? Encoding.UTF8.GetBytes(TextFile.Read(path, CompilerLimits.FileBytesMax)) : null
         );
 
-    /// <summary>Messages as text can have any bytes in their strings, as the reference tool prints them. These stay as they are.</summary>
+    /// <summary>
+    /// Converts text input to UTF-8 with LF if it has a byte order mark, looks like UTF-16, or has only CR line ends. Other input is left
+    /// unchanged, because its strings can contain any bytes, as the reference capnp tool prints them.
+    /// </summary>
     /// <exception cref="IOException">The input is marked as Unicode, and cannot be decoded.</exception>
     public static byte[] Messages(byte[] input) =>
         input is [0xef, 0xbb, 0xbf, ..] or [0xff, 0xfe, ..] or [0xfe, 0xff, ..] or [0, ..] or [_, 0, ..]

@@ -71,7 +71,9 @@ internal static class ConfigCommand
         return command;
     }
 
-    /// <summary>In the environment or a file, json is the format of the node's log.</summary>
+    /// <summary>
+    /// Whether <c>--json</c> was given on the command line. From the environment or a file, it only sets the format of the node's log.
+    /// </summary>
     private static bool IsJson(ParseResult parsed, Completion completion) =>
         parsed.GetResult("--json") is OptionResult given && given.GetValueOrDefault<bool>() && completion.OriginOf(given.Option) is null;
 

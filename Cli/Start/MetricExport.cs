@@ -6,12 +6,12 @@ using OpenTelemetry.Resources;
 namespace Wetware.Cli.Start;
 
 /// <summary>
-/// Exports the metrics of a meter. The SDK never frees a cumulative series, so those of deleted queues and lost peers would leave no room
-/// for new ones. When that happens, a new provider takes over, which a backend sees as a reset. Safe for concurrent use.
+/// Exports the metrics of a meter. The SDK never frees a cumulative series, so the series of deleted queues and lost peers would eventually
+/// use up its limit. When that happens, this class replaces the MeterProvider, which a backend sees as a reset. Safe for concurrent use.
 /// </summary>
 internal sealed class MetricExport : IDisposable
 {
-    /// <summary>The series of one metric. The SDK reserves their memory.</summary>
+    /// <summary>The most series of one metric. The SDK reserves memory for all of them.</summary>
     public const int SeriesMax = 2000;
 
     private const int IntervalMillisecondsDefault = 60_000;

@@ -95,7 +95,7 @@ internal static class StartCommand
     }
 
     /// <summary>Runs a node until it has stopped.</summary>
-    /// <returns>Why another one must start; null if none must.</returns>
+    /// <returns>The reason why the node must be restarted; null if it has stopped for good.</returns>
     /// <exception cref="LogDamagedException">The node cannot read a stored entry. After a restart, its peers repair the log.</exception>
     private static async Task<string?> RunNodeAsync(
         WetwareOptions options,

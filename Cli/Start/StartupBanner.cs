@@ -7,7 +7,10 @@ namespace Wetware.Cli.Start;
 /// <summary>What <c>ww start</c> prints once the node runs: its identity and its addresses.</summary>
 internal static class StartupBanner
 {
-    /// <summary>Prints the identity, and later that the node can serve requests. Programs query its status instead.</summary>
+    /// <summary>
+    /// Prints the node's identity, and then "ready" once it can serve requests. With JSON, "ready" is left out, because programs query the
+    /// status.
+    /// </summary>
     public static async Task PrintAsync(WetwareNode node, string? http, bool json, CancellationToken cancellationToken)
     {
         Print(node, http, json);
