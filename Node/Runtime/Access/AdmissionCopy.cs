@@ -8,9 +8,10 @@ using Results = Wetware.Protocol.Wire.Consensus.AdmissionResults;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// Copies the revocations and the policy between nodes, for those whose replica is new, behind or removed. Safe for concurrent use.
+/// Copies the revocations and the policy between nodes, for nodes whose own replica is new, lagging or removed. A statement is a
+/// revocation, or the naming of a successor key, that the certificate authority has signed. Safe for concurrent use.
 /// </summary>
-/// <param name="admission">Decides which nodes are believed.</param>
+/// <param name="admission">Decides which nodes belong to the cluster, so that their data is trusted.</param>
 /// <param name="book">Receives the statements of the authority.</param>
 /// <param name="policy">Receives the policy.</param>
 /// <param name="policies">The policy in this node's replica.</param>
@@ -26,7 +27,9 @@ internal sealed class AdmissionCopy(
     /// <summary>The most statements in one answer. Each has a few hundred bytes.</summary>
     private const int PageMax = 256;
 
-    /// <summary>The most nodes whose position is remembered. Strangers can have any number of keys.</summary>
+    /// <summary>
+    /// The maximum number of entries in <c>_copied</c>. It needs a bound, because untrusted peers can create any number of keys.
+    /// </summary>
     private const int SourcesMax = 1_024;
 
     /// <summary>How many statements each node has given to this one.</summary>
@@ -55,7 +58,10 @@ internal sealed class AdmissionCopy(
         results.KnowsAccess = true;
     }
 
-    /// <summary>Asks another node. It need not be admitted: its certificate may be from a successor that this node has missed.</summary>
+    /// <summary>
+    /// Copies the statements and the policy from another node. That node need not be admitted: its certificate may be signed by a newer key
+    /// of the authority, which this node does not know yet.
+    /// </summary>
     /// <exception cref="WetwareException">The node does not answer.</exception>
     public async Task CopyAsync(RemoteNode other, CancellationToken limit)
     {

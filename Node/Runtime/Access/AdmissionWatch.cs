@@ -8,7 +8,7 @@ namespace Wetware.Host.Access;
 
 /// <summary>
 /// Reads new revocations, certificates and the policy every second. Then it closes the connections of peers that no longer belong to the
-/// cluster, or whose rights have changed, and ends everything that their sessions gave to others.
+/// cluster, or whose rights have changed, and revokes the capabilities that their sessions passed to others.
 /// </summary>
 /// <param name="admission">Decides which peers belong to the cluster.</param>
 /// <param name="book">The revocations.</param>
@@ -20,7 +20,7 @@ namespace Wetware.Host.Access;
 /// <param name="certificates">The replicated certificates.</param>
 /// <param name="logger">Logs revocations.</param>
 /// <param name="time">The clock of the node.</param>
-/// <param name="pulse">Wakes it.</param>
+/// <param name="pulse">The shared timer that starts each round.</param>
 internal sealed class AdmissionWatch(
     ClusterAdmission admission,
     RevocationBook book,
@@ -107,7 +107,7 @@ internal sealed class AdmissionWatch(
         var ended = admission.RenewRights();
         if (ended.Count > 0)
         {
-            // Close the connections before ending the rights, so that clients log in again instead of failing.
+            // Close the connections before revoking the old rights, so that clients log in again instead of failing.
             close(new RightsChange([.. ended.Select(static one => one.Rights.Account)]));
             foreach (var (rights, reason) in ended)
             {

@@ -5,21 +5,28 @@ using Wetware.Core;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// The keys that can sign certificates, and the peers that they have revoked. Each key names the next one, and only a later key can end an
-/// earlier one. All nodes accept the same statements in the same order. So they agree on the revoked peers, whichever key of the chain is
-/// in their options. Safe for concurrent use.
+/// The keys that can sign certificates, and the peers that they have revoked. The keys form a chain: each key names its successor, and only
+/// a later key can revoke an earlier one. A statement is such a signed succession, or a signed revocation. All nodes accept the same
+/// statements in the same order. So they agree on the revoked peers, whichever key of the chain is in their options. Safe for concurrent
+/// use.
 /// </summary>
 /// <param name="ns">The cluster's name.</param>
-/// <param name="first">The key of the options; none if the cluster has no authority.</param>
+/// <param name="first">The authority key that is configured on this node; none if the cluster has no authority.</param>
 internal sealed class Authorities(string ns, PeerId first)
 {
-    /// <summary>Statements of unknown keys that are kept. Further ones are dropped, so that a bad member cannot fill the memory.</summary>
+    /// <summary>
+    /// The maximum number of statements that are kept although their signer is unknown. Further ones are dropped, so that a bad member
+    /// cannot fill the memory.
+    /// </summary>
     private const int UnprovenMax = 65_536;
 
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<PeerId, byte> _revoked = new();
 
-    /// <summary>Statements of keys that may turn out to precede the first one; null once its predecessor is known.</summary>
+    /// <summary>
+    /// Statements signed by unknown keys, which may prove to be predecessors of the configured key. Null once that key's predecessor is
+    /// known.
+    /// </summary>
     private List<Statement>? _unproven = [];
     private ImmutableArray<PeerId> _keys = first.IsNone ? [] : [first];
 
@@ -40,7 +47,7 @@ internal sealed class Authorities(string ns, PeerId first)
 
     public bool IsRevoked(in PeerId peer) => _revoked.ContainsKey(peer);
 
-    /// <summary>Parses a statement that a client asks to store. It can be repeated.</summary>
+    /// <summary>Parses a statement that a client asks to store. A statement that is already stored is accepted again.</summary>
     /// <exception cref="WetwareException">It would have no effect on some node.</exception>
     public Statement Check(ReadOnlySpan<byte> bytes)
     {

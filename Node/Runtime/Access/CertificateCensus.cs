@@ -4,10 +4,15 @@ using Wetware.Core.Identity;
 
 namespace Wetware.Host.Access;
 
-/// <summary>The certificates whose expiry an operator must know of. Safe for concurrent use.</summary>
+/// <summary>
+/// Lists the certificates of this node and of its clients, so that their expiry can be reported to operators. Safe for concurrent use.
+/// </summary>
 internal sealed class CertificateCensus(ClusterAdmission admission, CertificateWatch own, Func<PeerId, bool> isMember, TimeProvider time)
 {
-    /// <summary>The nodes for whose accounts this node has acted. The authority has certified each, which limits their number.</summary>
+    /// <summary>
+    /// Other nodes under whose identity (account) this node has run work. Each has a certificate of the authority, which bounds their
+    /// number.
+    /// </summary>
     private readonly ConcurrentDictionary<PeerId, byte> _accounts = new();
 
     public DateTimeOffset Now => time.GetUtcNow();
@@ -32,7 +37,7 @@ internal sealed class CertificateCensus(ClusterAdmission admission, CertificateW
 
     public bool IsRevoked(PeerId peer) => admission.Authorities.IsRevoked(peer);
 
-    /// <summary>Notes that this node acts for an account that is not connected.</summary>
+    /// <summary>Records that this node runs work on behalf of another node, which is not connected.</summary>
     public void NoteAccount(MembershipCertificate? certificate)
     {
         if (certificate is not null && IsOfNode(certificate) && certificate.Peer != own.Peer)
@@ -41,7 +46,9 @@ internal sealed class CertificateCensus(ClusterAdmission admission, CertificateW
         }
     }
 
-    /// <summary>Whether sessions depend on a certificate. The authority signs one for its own key anew for each login.</summary>
+    /// <summary>
+    /// Whether sessions depend on a certificate staying valid. False for the authority's self-signed one, which is new for each login.
+    /// </summary>
     public bool HasAccount(MembershipCertificate certificate) =>
         IsOfNode(certificate) ? _accounts.ContainsKey(certificate.Peer) : certificate.Peer != certificate.Issuer;
 

@@ -4,18 +4,22 @@ namespace Wetware.Host.Access;
 internal static class CertificateLimits
 {
     /// <summary>
-    /// The most certificates that are replicated because a node has seen them, about 1 MB. Further clients are known only to the nodes that
-    /// they have used. Renewals are replicated beyond this number.
+    /// The maximum number of certificates that are replicated only because a peer has presented them to a node: about 1 MB. Further clients
+    /// are known only to the nodes that they have used. Renewals are replicated beyond this number.
     /// </summary>
     public const int SeenMax = 4_096;
 
-    /// <summary>The most certificates in one renewal: all that can be seen, and as many nodes. More are refused.</summary>
+    /// <summary>
+    /// The maximum number of certificates in one renewal: <c>SeenMax</c> for clients, and as many for nodes. More are refused.
+    /// </summary>
     public const int RenewalsMax = 2 * SeenMax;
 
-    /// <summary>The most peers that one condition names. It counts the others.</summary>
+    /// <summary>The maximum number of peers that one health condition lists by name. The others are only counted.</summary>
     public const int NamedMax = 5;
 
-    /// <summary>How long before its expiry a certificate is a condition: enough for an operator who is on holiday.</summary>
+    /// <summary>
+    /// How long before its expiry a certificate is reported as a health condition: long enough to outlast an operator's holiday.
+    /// </summary>
     public static readonly TimeSpan Warning = TimeSpan.FromDays(30);
 
     /// <summary>How long after its expiry a client's certificate is reported. Then the client counts as retired.</summary>

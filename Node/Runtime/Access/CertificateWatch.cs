@@ -5,7 +5,9 @@ using Wetware.Core.Identity;
 
 namespace Wetware.Host.Access;
 
-/// <summary>Takes up a renewed certificate of this node without a restart, and warns before it ends. Safe for concurrent use.</summary>
+/// <summary>
+/// Loads a renewed certificate of this node without a restart, and warns before the certificate expires. Safe for concurrent use.
+/// </summary>
 /// <param name="identity">The file of the node's key. The certificate is next to it.</param>
 /// <param name="key">The node's key.</param>
 /// <param name="ns">The cluster's name.</param>
@@ -48,7 +50,9 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
         }
     }
 
-    /// <summary>Takes a certificate into use, and replaces the file. If that is read-only, the node uses the certificate anyway.</summary>
+    /// <summary>
+    /// Starts using a certificate, and writes it to the certificate file. If the file is read-only, the node uses the certificate anyway.
+    /// </summary>
     /// <param name="renewal">A certificate of this node.</param>
     /// <param name="outranks">Whether a certificate replaces the one in use.</param>
     public void Install(MembershipCertificate renewal, Func<MembershipCertificate, MembershipCertificate?, bool> outranks)

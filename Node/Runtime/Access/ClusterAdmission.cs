@@ -78,7 +78,9 @@ internal sealed class ClusterAdmission : IAdmission
     public bool Outranks(MembershipCertificate certificate, MembershipCertificate? other) =>
         other is null || Rank(certificate).CompareTo(Rank(other)) > 0;
 
-    /// <summary>Remembers a certificate that did not come from its peer, if it is of the authority and the best one of that peer.</summary>
+    /// <summary>
+    /// Remembers a certificate that its holder did not present itself, if the authority issued it and it outranks the known one.
+    /// </summary>
     public void Learn(MembershipCertificate certificate)
     {
         if (Authorities.IndexOf(certificate.Issuer) >= 0)
@@ -138,7 +140,7 @@ internal sealed class ClusterAdmission : IAdmission
             : _rights.Get(peer, certificate);
     }
 
-    /// <summary>Returns the rights that are no longer valid, and why. The caller must end them.</summary>
+    /// <summary>Returns the rights that are no longer valid, and why. The caller must revoke them with <c>SessionRights.End</c>.</summary>
     public IReadOnlyList<(SessionRights Rights, string Reason)> RenewRights() =>
         _rights.Renew(peer => Refuse(peer, default, asNode: false), peer => CertificateOf(peer));
 
@@ -169,7 +171,7 @@ internal sealed class ClusterAdmission : IAdmission
             ? $"its certificate is not for this peer in namespace '{_ns}'; see 'ww auth issue --namespace'"
             : "it shows no certificate of this cluster's authority";
 
-    /// <summary>The last valid certificate of a peer.</summary>
+    /// <summary>Records the certificate that a peer presents, and returns the peer's best known certificate.</summary>
     private MembershipCertificate? Find(in PeerId peer, ReadOnlySpan<byte> certificate)
     {
         if (_early.TryGetValue(peer, out var early) && Authorities.IndexOf(MembershipCertificate.SignerOf(early)) >= 0)
@@ -210,7 +212,9 @@ internal sealed class ClusterAdmission : IAdmission
         }
     }
 
-    /// <summary>Certificates of the newest authority come first, then those that end last.</summary>
+    /// <summary>
+    /// The sort key of a certificate: one from a newer key of the authority ranks higher, and then one that expires later.
+    /// </summary>
     private (int Issuer, DateTimeOffset End) Rank(MembershipCertificate certificate) =>
         (Authorities.IndexOf(certificate.Issuer), certificate.End);
 }

@@ -5,7 +5,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Host.Access;
 
-/// <summary>Checks which others can reach a node without any access control.</summary>
+/// <summary>Detects a node that other hosts can reach without any access control.</summary>
 internal static class Exposure
 {
     /// <summary>
@@ -15,7 +15,8 @@ internal static class Exposure
     public static string? Find(RuntimeOptions options) => FindPublic(options) ?? (options.Open ? options.Listen[0] : null);
 
     /// <summary>Throws if other hosts can reach the node without any access control, unless the options allow it.</summary>
-    /// <exception cref="WetwareOptionsException">Says how to decide.</exception>
+    /// <exception cref="WetwareOptionsException">The node is exposed. The message names the options that restrict or allow the
+    /// access.</exception>
     public static void Check(RuntimeOptions options)
     {
         if (!options.Open && FindPublic(options) is { } address)
@@ -41,7 +42,9 @@ internal static class Exposure
             ) ?? options.Advertise.FirstOrDefault(IsBehindOtherMachine)
             : null;
 
-    /// <summary>A relay opens even a node that listens only on this host.</summary>
+    /// <summary>
+    /// Whether an advertised address uses a relay on another host. Such a relay exposes even a node that listens only on loopback.
+    /// </summary>
     private static bool IsBehindOtherMachine(string advertised) =>
         Endpoints.ParseAdvertised(advertised).TrySplitCircuit(out var relay)
         && !(Endpoints.ToEndPoint(relay) is IPEndPoint { Address: var address } && IPAddress.IsLoopback(address));

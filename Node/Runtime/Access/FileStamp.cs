@@ -1,6 +1,8 @@
 namespace Wetware.Host.Access;
 
-/// <summary>Changes when the content of a file does, also behind symbolic links, as in a volume of Kubernetes.</summary>
+/// <summary>
+/// A file's modification time and length, to detect a change. Follows symbolic links, which Kubernetes uses for mounted volumes.
+/// </summary>
 internal readonly record struct FileStamp(DateTime Written, long Length)
 {
     /// <summary>The default if the file cannot be read.</summary>

@@ -4,8 +4,8 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// The limits in a policy as nodes at cluster level 1 read them. They know fewer units, so they would ignore a policy with 10GB. And they
-/// skip commas, so a policy that is stored can contain 1,024MiB.
+/// Parses the limits in a policy as nodes at cluster level 1 (the first version of the replicated behaviour) do. Those nodes know fewer
+/// units, so they would ignore a policy with 10GB. They also skip commas, so a stored policy can contain 1,024MiB.
 /// </summary>
 internal static class FirstLevelLimits
 {

@@ -6,8 +6,8 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// Decides what an account can do. Nodes and operators have all services. Clients have what the policy grants to them; without a policy,
-/// everything except changes of the members. Safe for concurrent use.
+/// Decides what an account (the peer id that logged in) can do. Nodes and operators have all services. Clients have what the policy grants
+/// to them; without a policy, everything except changes of the members. Safe for concurrent use.
 /// </summary>
 /// <param name="options">The validated options.</param>
 /// <param name="listed">The peers that need no certificate.</param>
@@ -30,7 +30,7 @@ internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> li
     /// <summary>Whether every peer belongs to the cluster.</summary>
     public bool IsOpen => _isOpen;
 
-    /// <summary>Whether the application decides, and not a policy in text.</summary>
+    /// <summary>Whether the application's own <c>ISessionPolicy</c> decides the rights, instead of a TOML policy.</summary>
     public bool IsCustom => _custom is not null;
 
     /// <summary>The policy for clients; null if there is none.</summary>

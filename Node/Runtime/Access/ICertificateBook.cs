@@ -3,12 +3,14 @@ namespace Wetware.Host.Access;
 /// <summary>The certificates that the cluster replicates.</summary>
 internal interface ICertificateBook
 {
-    /// <summary>Whether the book was read since the replica has caught up.</summary>
+    /// <summary>Whether the certificates have been read at least once since this node's replica caught up.</summary>
     bool IsCurrent { get; }
 
-    /// <summary>Passes the certificates in this node's replica on to the admission.</summary>
+    /// <summary>Reads the certificates in this node's replica, and gives them to the check that admits peers.</summary>
     Task ReadAsync();
 
-    /// <summary>Takes a stored renewal of this node into use, and starts to store what the replica lacks.</summary>
+    /// <summary>
+    /// Installs this node's renewed certificate if one is stored, and starts storing the known certificates that are not replicated yet.
+    /// </summary>
     void Follow(CancellationToken stop);
 }

@@ -6,7 +6,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// The policy of the cluster: the last message of a replicated queue from which no consumer reads. Safe for concurrent use.
+/// The policy of the cluster: it is stored as the last message of a reserved replicated queue, which no client consumes. Safe for
+/// concurrent use.
 /// </summary>
 /// <param name="commands">Carries out commands, exactly once each.</param>
 /// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>

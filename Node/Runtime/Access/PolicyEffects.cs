@@ -9,7 +9,9 @@ namespace Wetware.Host.Access;
 /// <summary>Says who gains or loses which right by a change of the policy.</summary>
 internal static class PolicyEffects
 {
-    /// <summary>The services beside the queues that store data. Applications grant them to anyone, so that needs no confirmation.</summary>
+    /// <summary>
+    /// The services other than queues that store data. Applications commonly grant them to everyone, so such a grant needs no confirmation.
+    /// </summary>
     private static readonly string[] s_withData = [ServiceNames.Machines, ServiceNames.Blobs, ServiceNames.Detach];
 
     /// <param name="before">The current policy; null for none.</param>

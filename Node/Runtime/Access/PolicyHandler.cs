@@ -8,13 +8,15 @@ namespace Wetware.Host.Access;
 /// <param name="rules">The rules of this node.</param>
 /// <param name="watch">Reads policies.</param>
 /// <param name="book">The policy of the cluster.</param>
-/// <param name="level">Returns the level of the cluster.</param>
+/// <param name="level">Returns the cluster level: the version of the replicated behaviour that all members use.</param>
 internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyBook book, Func<int> level)
 {
     /// <summary>The policy that applies on this node.</summary>
     public ClusterPolicy? Current => rules.Policy;
 
-    /// <summary>Compares a policy with the cluster's. It asks the leader, because that of this node can be a second behind.</summary>
+    /// <summary>
+    /// Compares a new policy with the stored one. The read is linearizable, because this node's copy can be a second out of date.
+    /// </summary>
     /// <param name="text">The new policy; empty for none.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">It is invalid, or has no effect in this cluster.</exception>
@@ -53,7 +55,9 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
     private async Task<string> ReadStoredAsync(CancellationToken cancellationToken) =>
         (await book.ReadAsync(0, isLinear: true).WaitAsync(cancellationToken).ConfigureAwait(false)).Text ?? "";
 
-    /// <summary>Checked here, so that the operator learns of an error, and not only the logs of the nodes.</summary>
+    /// <summary>
+    /// Validates a policy before it is stored. Otherwise an error would appear only in the logs of the nodes, and not reach the operator.
+    /// </summary>
     private ClusterPolicy? Check(string text)
     {
         if (rules.IsOpen || rules.IsCustom)

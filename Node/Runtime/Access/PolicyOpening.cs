@@ -6,7 +6,8 @@ namespace Wetware.Host.Access;
 
 /// <summary>
 /// Finds out whether a change of the policy opens the cluster. A policy only grants, so a shorter one usually allows less. There are two
-/// exceptions, and an empty or cut-off file leads to both: no policy at all, and a listed peer without a section.
+/// exceptions, and an empty or truncated file can cause both. Without any policy, every client can read and change all data. And a peer in
+/// the allow list has all rights unless it has a section.
 /// </summary>
 internal static class PolicyOpening
 {

@@ -8,8 +8,8 @@ using Wetware.Protocol;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// Keeps the policy of a node up to date: that of its file, if it has one, otherwise that of the cluster. The node remembers the cluster's
-/// policy in its data folder, so that it also applies directly after a restart.
+/// Keeps the policy of a node up to date. It comes from the node's policy file if one is configured, and otherwise from the replicated
+/// state. The node caches the replicated policy in its data folder, so that the policy also applies directly after a restart.
 /// </summary>
 internal sealed class PolicyWatch
 {
@@ -63,7 +63,7 @@ internal sealed class PolicyWatch
         }
         else if ((_saved = folder.LoadPolicy()) is { } saved)
         {
-            // If it is damaged, clients wait for that of the cluster.
+            // If the cached copy is damaged, clients wait until the replicated policy has been read.
             Adopt(() => Read(saved));
         }
         else if (folder.HasPolicy)
@@ -111,7 +111,9 @@ internal sealed class PolicyWatch
         }
     }
 
-    /// <summary>Saves what the next start must know of the policy. It applies even if the disk fails, and the next call tries again.</summary>
+    /// <summary>
+    /// Saves what the next start must know of the policy. If the write fails, the policy still applies, and the next call tries again.
+    /// </summary>
     public void Save()
     {
         if (_file is not null)
@@ -139,7 +141,9 @@ internal sealed class PolicyWatch
         }
     }
 
-    /// <summary>Compares the file of a new node with the policy of a member. Returns why the node must not join; otherwise null.</summary>
+    /// <summary>
+    /// Compares a joining node's policy file with a member's policy. Returns the error that forbids the join; null if there is none.
+    /// </summary>
     public async Task<WetwareOptionsException?> CompareAsync(RemoteNode member, CancellationToken limit)
     {
         if (!_guardsSections)
@@ -156,7 +160,7 @@ internal sealed class PolicyWatch
         }
         catch (WetwareException failure) when (failure is WetwareOptionsException or { Reason: FailureReason.Denied })
         {
-            // The member has other services than this node, or does not tell it.
+            // The member's policy names services that this node does not have, or the member does not return its policy.
             Log.PolicyNotCompared(_logger, _file!, failure.Message);
             return null;
         }
@@ -167,7 +171,7 @@ internal sealed class PolicyWatch
 
     /// <summary>Checks a policy before it is stored.</summary>
     /// <param name="text">The policy.</param>
-    /// <param name="level">The level of the cluster.</param>
+    /// <param name="level">The cluster level: the version of the replicated behaviour that all members use.</param>
     /// <returns>Null if the text is empty: there is no policy.</returns>
     /// <exception cref="WetwareException">It is invalid, or nodes at that level may not be able to read it.</exception>
     public ClusterPolicy? Check(string text, int level)
@@ -205,7 +209,7 @@ internal sealed class PolicyWatch
         return policy is null ? null : PolicyReader.RequireContent(policy);
     }
 
-    /// <summary>The lowest level at which all nodes can read the spelling of a grant.</summary>
+    /// <summary>The lowest cluster level at which all nodes can parse a grant as it is written.</summary>
     private static int LevelOf(string grant) =>
         FirstLevelLimits.Read(grant) is not null ? ClusterLevel.First
         : SecondLevelLimits.CanRead(grant) ? FeatureLevel.PolicyUnits

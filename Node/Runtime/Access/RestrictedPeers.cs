@@ -13,9 +13,10 @@ internal sealed class RestrictedPeers(DataFolder folder, IReadOnlySet<PeerId> li
     private string? _saved;
 
     /// <summary>Checks the policy with which the node starts.</summary>
-    /// <param name="policy">That of its file.</param>
+    /// <param name="policy">The policy in the node's policy file.</param>
     /// <param name="hasAuthority">Whether there can be clients with certificates.</param>
-    /// <exception cref="WetwareOptionsException">A peer has lost its section, or the file ends before the first one.</exception>
+    /// <exception cref="WetwareOptionsException">A peer has lost its section, or the file of a new node has no section for a
+    /// peer.</exception>
     public void Require(ClusterPolicy policy, bool hasAuthority)
     {
         var known = (_file.ReadText() ?? "").Split('\n', StringSplitOptions.TrimEntries);

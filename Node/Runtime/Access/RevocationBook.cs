@@ -7,8 +7,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// The revocations of the cluster: messages of a replicated queue from which no consumer reads. Each is signed, so messages from others
-/// have no effect. Safe for concurrent use.
+/// The revocations of the cluster: they are stored as messages of a reserved replicated queue, which no client consumes. Each is a
+/// statement that the certificate authority has signed, so messages from anyone else have no effect. Safe for concurrent use.
 /// </summary>
 /// <param name="commands">Carries out commands, exactly once each.</param>
 /// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
@@ -47,7 +47,7 @@ internal sealed class RevocationBook(
         authorities.Check(statement.Bytes.Span);
     }
 
-    /// <summary>Passes all new statements on.</summary>
+    /// <summary>Reads the statements that were stored since the last call, and gives them to <c>Authorities</c>.</summary>
     /// <param name="isLinear">Whether to ask the leader for the latest state first.</param>
     public async Task ReadAsync(bool isLinear)
     {
@@ -74,7 +74,7 @@ internal sealed class RevocationBook(
         }
     }
 
-    /// <summary>Passes on a statement from another node. This replica may get it much later.</summary>
+    /// <summary>Applies a statement that was copied from another node. Replication may deliver it to this node much later.</summary>
     public void Accept(ReadOnlySpan<byte> statement)
     {
         lock (_gate)

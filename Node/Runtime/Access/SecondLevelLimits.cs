@@ -2,10 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Wetware.Host.Access;
 
-/// <summary>The limits in a policy as nodes at cluster level 2 read them. They would ignore a policy with another spelling.</summary>
+/// <summary>
+/// Tells which limits in a policy nodes at cluster level 2 (the second version of the replicated behaviour) can parse. Those nodes would
+/// ignore a policy with any other spelling.
+/// </summary>
 internal static partial class SecondLevelLimits
 {
-    /// <summary>Whether they can read a valid grant.</summary>
+    /// <summary>Whether nodes at level 2 can parse a valid grant.</summary>
     public static bool CanRead(string grant) =>
         FirstLevelLimits.Read(grant) is not null || !LaterSpelling().IsMatch(grant.Split('=', 2)[1]);
 

@@ -11,7 +11,7 @@ namespace Wetware.Host.Access;
 
 /// <summary>
 /// Carries the security options into backups. A node stores its <see cref="SecurityRecord"/> in a reserved key before it provides a backup.
-/// That is an ordinary command, so it works at every cluster level. Safe for concurrent use.
+/// That is an ordinary command, so members of every release can apply it. Safe for concurrent use.
 /// </summary>
 /// <param name="own">The options of this node.</param>
 /// <param name="commands">Carries out commands, exactly once each.</param>
@@ -29,7 +29,7 @@ internal sealed class SecurityBook(
     private static readonly byte[] s_key = "ww/security"u8.ToArray();
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Like <see cref="ReadAsync"/>, for a state that does not run.</summary>
+    /// <summary>Like <see cref="ReadAsync"/>, for a state that is loaded offline, such as a backup.</summary>
     /// <param name="ask">Answers a query.</param>
     public static SecurityRecord Read(Func<QueueQuery, QueueAnswer> ask) =>
         ask(QueueQuery.Get(s_key)).Keys is [var stored]
@@ -41,7 +41,7 @@ internal sealed class SecurityBook(
                     || ask(QueueQuery.Find(RevocationBook.Queue)).Queue is not null,
             };
 
-    /// <summary>The keys of the authority in a state that does not run, from the recorded one on.</summary>
+    /// <summary>Reads the authority's chain of keys from a state that is loaded offline, starting at the recorded key.</summary>
     public static Authorities ReadAuthorities(Func<QueueQuery, QueueAnswer> ask, string ns, PeerId recorded)
     {
         var authorities = new Authorities(ns, recorded);
@@ -60,12 +60,13 @@ internal sealed class SecurityBook(
         return authorities;
     }
 
-    /// <summary>Passes on the revocations and successions in the state of this replica.</summary>
+    /// <summary>Gives the revocations and key successions that this replica stores to <c>authorities</c>.</summary>
     public Task ReadStatementsAsync(Authorities authorities) =>
         new RevocationBook(commands, read, authorities, PeerId.None, NullLogger.Instance).ReadAsync(isLinear: false);
 
     /// <summary>
-    /// What the state says about the cluster. Without a record, it has evidence: only a closed one has a policy or revocations.
+    /// Reads the stored security record. If there is none, the cluster counts as closed (admitting only known keys) if it has stored a
+    /// policy or revocations, because only a closed cluster does that.
     /// </summary>
     /// <param name="isLinear">Whether to ask the leader for the latest state first.</param>
     public async Task<SecurityRecord> ReadAsync(bool isLinear) =>

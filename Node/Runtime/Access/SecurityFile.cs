@@ -8,7 +8,7 @@ namespace Wetware.Host.Access;
 /// <param name="Namespace">The cluster's name, without which the signatures in the folder cannot be verified.</param>
 internal sealed record SecurityFile(SecurityRecord Record, string Namespace)
 {
-    /// <summary>The way out if the file is damaged.</summary>
+    /// <summary>The advice in the error message for a damaged file.</summary>
     public const string Advice =
         "delete it, and start the node with all its security options (--authority, --allow, --policy, --http-login) to record them again";
 

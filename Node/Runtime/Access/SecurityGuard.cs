@@ -68,7 +68,9 @@ internal sealed class SecurityGuard
     /// <summary>Records the options of a restore, and makes the first start read the record in the backup.</summary>
     /// <param name="folder">The restored folder.</param>
     /// <param name="options">The options of the restore.</param>
-    /// <param name="recorded">The record in the backup. Its authority counts instead of that of the options.</param>
+    /// <param name="recorded">
+    /// The record in the backup. If it names an authority, that one is used instead of the authority in the options.
+    /// </param>
     public static void MarkRestored(DataFolder folder, RuntimeOptions options, SecurityRecord recorded)
     {
         var record = SecurityRecord.Of(options);
@@ -91,7 +93,7 @@ internal sealed class SecurityGuard
         if (state is not null && _stored is null or { IsRestored: true })
         {
             var known = await state.ReadAsync(isLinear: false).ConfigureAwait(false);
-            // A restored folder has its successions only in the state.
+            // In a restored folder, the successions of the authority's keys are only in the replicated state, and not yet in a file.
             var chain = new Authorities(_options.Namespace, known.Authority);
             if (!chain.IsNone && !_now.Authority.IsNone && known.Authority != _now.Authority)
             {
@@ -118,7 +120,8 @@ internal sealed class SecurityGuard
     }
 
     /// <summary>
-    /// Asks a member before this node joins with an empty log. The member would admit it, although it is open or its policy file is cut off.
+    /// Compares this node's security options with a member's, before the node joins with an empty log. The member would admit the node even
+    /// if the node has no access control or a truncated policy file.
     /// </summary>
     /// <exception cref="WetwareException">The node would open the cluster. <see cref="Refused"/> has failed.</exception>
     public async Task RequireJoinAsync(RemoteNode member, PolicyWatch policy, CancellationToken limit)
@@ -141,7 +144,7 @@ internal sealed class SecurityGuard
             using var answer = member.Consensus.Admission(0, limit);
             var results = await answer.ConfigureAwait(false);
 
-            // A member of release 0.1.0 only shows evidence.
+            // Release 0.1.0 does not report whether its cluster is closed, so infer that from stored revocations or a stored policy.
             return results.KnowsAccess ? results.IsClosed : results.Statements.Count > 0 || results.PolicyVersion > 0;
         }
         catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
@@ -174,7 +177,7 @@ internal sealed class SecurityGuard
     private static WetwareOptionsException StillClosed(string what) =>
         new($"{what}, and this node would let every peer in. Start it with the cluster's --authority or --allow, or reopen it with --open");
 
-    /// <summary>The record of a folder from release 0.1.0, which keeps none, as far as its files tell.</summary>
+    /// <summary>Infers the record from the files of a data folder that release 0.1.0 wrote. That release stored no record.</summary>
     private SecurityRecord Infer() =>
         new()
         {
@@ -218,7 +221,10 @@ internal sealed class SecurityGuard
             );
     }
 
-    /// <summary>An option that the node had before confirms nothing.</summary>
+    /// <summary>
+    /// Whether the options confirm that a security option is dropped. <c>--open</c> confirms it only if the node did not run with it
+    /// before.
+    /// </summary>
     private bool Drops(string name, SecurityRecord known) => _options.DropSecurity.Contains(name) || (_options.Open && !known.IsOpened);
 
     /// <summary>

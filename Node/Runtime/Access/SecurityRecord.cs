@@ -20,10 +20,10 @@ internal sealed record SecurityRecord
     /// <summary>Whether an authority or an allow list decides who belongs to the cluster.</summary>
     public bool IsClosed { get; init; }
 
-    /// <summary>Whether the operator has chosen an open cluster. Then the traces of a closed one do not count.</summary>
+    /// <summary>Whether the operator has chosen an open cluster. Leftover files of a closed cluster are then ignored.</summary>
     public bool IsOpened { get; init; }
 
-    /// <summary>None if there is none, or if it is not known.</summary>
+    /// <summary>The key of the certificate authority; <c>PeerId.None</c> if there is no authority, or it is unknown.</summary>
     public PeerId Authority { get; init; }
 
     /// <summary>Whether a policy file or a session policy applies instead of the cluster's policy.</summary>

@@ -3,7 +3,10 @@ using Wetware.Core.Identity;
 
 namespace Wetware.Host.Access;
 
-/// <summary>What a key has signed for all nodes. The signature is verified, but the key may not be the cluster's authority.</summary>
+/// <summary>
+/// A signed statement that revokes a peer, or names a successor key of the certificate authority. The signature is verified, but the key
+/// may not be the cluster's authority.
+/// </summary>
 /// <param name="Signer">The key.</param>
 /// <param name="Peer">The peer that is excluded, or the key that can sign certificates too.</param>
 /// <param name="IsRevocation">Whether the peer is excluded. Otherwise it succeeds the signer.</param>

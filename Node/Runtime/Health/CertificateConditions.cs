@@ -48,7 +48,9 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
             one.Kind is ConditionKind.NoLeader or ConditionKind.GroupUnavailable && (stopsVotes || one.Subject.Group != GroupInfo.First);
     }
 
-    /// <summary>Whether an expired certificate keeps this node or a voter out of the cluster, or did so a moment ago. One caller.</summary>
+    /// <summary>
+    /// Whether an expired certificate keeps this node or a voter out of the cluster, or did so a moment ago. Not safe for concurrent use.
+    /// </summary>
     public bool ExplainsOutage()
     {
         var now = census.Now;
@@ -99,7 +101,7 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
 
         if (own.End < now)
         {
-            // Clients do not check the date, so a cluster of one node still serves.
+            // Clients do not check the expiry of a node's certificate, so a cluster of one node still serves.
             var isAlone = first.Directory.Members.Any() && first.Directory.Members.All(member => member.Node == self);
             yield return new(
                 ConditionKind.CertificateExpired,

@@ -7,12 +7,14 @@ namespace Wetware.Host.Health;
 /// <summary>Renders conditions for people.</summary>
 internal static class ConditionText
 {
-    /// <summary>How the reason starts if the node knows no leader.</summary>
+    /// <summary>The prefix of the reason if the node knows no leader.</summary>
     public const string NoLeader = "no leader";
 
-    /// <summary>What an operator should know beside the progress of the groups; null if there is nothing.</summary>
+    /// <summary>
+    /// Joins the messages of the conditions for a status line, without informational ones and those about progress; null if none is left.
+    /// </summary>
     /// <param name="conditions">The conditions.</param>
-    /// <param name="context">A group that needs no mention.</param>
+    /// <param name="context">The group that the text is about. Its messages get no prefix with the group's name.</param>
     public static string? Note(IEnumerable<HealthCondition> conditions, GroupId context = default) =>
         Join(
             conditions
@@ -21,14 +23,14 @@ internal static class ConditionText
         );
 
     /// <summary>
-    /// The text of the condition that causes a verdict. If the cause is a missing leader, the other conditions may explain it.
+    /// The text of the condition that makes a health check fail. If the cause is a missing leader, the other conditions may explain it.
     /// </summary>
     public static string Reason(HealthCondition cause, IEnumerable<HealthCondition> all) =>
         NeedsGroup(cause) ? $"{cause.Message} ({cause.Subject})"
         : cause.Kind == ConditionKind.NoLeader && WhyNoLeader(all) is { } why ? why
         : cause.Message;
 
-    /// <summary>That the first group has no leader, with only the conditions that explain it; null if none does.</summary>
+    /// <summary>The message that group 1 has no leader, followed by the conditions that explain why; null if no condition does.</summary>
     public static string? WhyNoLeader(IEnumerable<HealthCondition> all) =>
         Join(NoLeaderCauses.Among(all).Select(static one => one.Message)) is { } causes
             ? $"{NoLeader}: {causes.Replace(NoLeader + ": ", "", StringComparison.Ordinal)}"

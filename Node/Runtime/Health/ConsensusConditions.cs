@@ -28,21 +28,21 @@ internal sealed class ConsensusConditions(
         set => _joining = value;
     }
 
-    /// <summary>Another cluster, or lost voters.</summary>
+    /// <summary>Reports a second cluster with the same name, or voters that have lost their data.</summary>
     public HealthCondition? Cluster
     {
         get => _cluster;
         set => _cluster = value;
     }
 
-    /// <summary>That no other member can connect to the node.</summary>
+    /// <summary>Reports that no other member can connect to the node.</summary>
     public HealthCondition? Unreachable
     {
         get => _unreachable;
         set => _unreachable = value;
     }
 
-    /// <summary>The first group, and the others of which the node is a member.</summary>
+    /// <summary>Group 1, and the other groups of which the node is a member.</summary>
     public IEnumerable<RaftGroup> Groups => loop.Groups.All.Where(group => group == first || group.Topology.HasMember(group.Topology.Node));
 
     public IEnumerable<HealthCondition?> Read() =>

@@ -4,7 +4,9 @@ using Wetware.Core;
 
 namespace Wetware.Host.Health;
 
-/// <summary>The metric and the log message for replicas whose states differ, be it their queues or a machine of the application.</summary>
+/// <summary>
+/// The metric and the log message for replicas whose states differ, either in their queues or in an application's state machine.
+/// </summary>
 internal static partial class DigestMismatches
 {
     public static Counter<long> Count { get; } =

@@ -55,7 +55,7 @@ internal static class GroupConditions
         new(kind, new(status.Group), message) { Replica = status.Node };
 
     /// <summary>
-    /// Makes a condition of the first group critical. A node serves nothing without that group, but can forward calls for the others.
+    /// Makes a condition critical if it is about group 1. A node serves nothing without that group, but can forward calls for the others.
     /// </summary>
     private static HealthCondition? Escalate(HealthCondition? condition) =>
         condition?.Subject.Group == GroupInfo.First ? condition with { Severity = ConditionSeverity.Critical } : condition;

@@ -3,7 +3,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Health;
 
-/// <summary>The conditions of a node at one moment, and all verdicts that follow from them.</summary>
+/// <summary>The health conditions of a node at one moment, and the results that follow from them, such as readiness.</summary>
 internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
 {
     /// <summary>The HTTP header with the <see cref="State"/>.</summary>
@@ -14,7 +14,7 @@ internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
 
     public IReadOnlyList<HealthCondition> Conditions => conditions;
 
-    /// <summary>What is shown beside a verdict, without changing it.</summary>
+    /// <summary>The conditions that are shown as warnings, but do not change the health state.</summary>
     public IEnumerable<HealthCondition> Notices =>
         conditions.Where(static one =>
             one.Severity == ConditionSeverity.Warning || one.Kind is ConditionKind.ClockAhead or ConditionKind.MachineUnderReplicated
@@ -34,7 +34,7 @@ internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
     /// <summary>Why the node should get no traffic.</summary>
     public IEnumerable<HealthCondition> TrafficFaults => Faults.Where(static one => one.Severity == ConditionSeverity.Critical);
 
-    /// <summary>Why a rollout must not stop the next copy.</summary>
+    /// <summary>Why a rollout must not go on to stop the next instance of the application.</summary>
     public IEnumerable<HealthCondition> RolloutFaults => Faults.Where(one => one.Severity == ConditionSeverity.Critical || Blocks(one));
 
     public bool IsReady => !RolloutFaults.Any();

@@ -10,10 +10,10 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Health;
 
 /// <summary>
-/// Knows why this node does not reach the voters that a group lacks. It probes links only on demand and while a group has no leader, so a
-/// healthy node pays nothing. Safe for concurrent use.
+/// Finds out why this node cannot reach the voters of a Raft group that has no leader or no majority. It probes links only on demand and
+/// while a group has no leader, so a healthy node pays nothing. Safe for concurrent use.
 /// </summary>
-/// <param name="first">The first group.</param>
+/// <param name="first">Group 1, which every member replicates.</param>
 /// <param name="pool">Opens connections.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
 /// <param name="logger">The log.</param>
@@ -29,10 +29,10 @@ internal sealed class LinkMonitor(
     /// <summary>The pause before each round of probes. Most elections have ended by then.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>How long a result answers further questions. So no caller can make this node dial without a pause.</summary>
+    /// <summary>How long a probe's result is reused for further requests, so that no caller can make this node dial continuously.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(1.4);
 
-    /// <summary>How long a result explains an outage. A round takes less.</summary>
+    /// <summary>How long a probe's result is reported as the cause of an outage. This is longer than a round of probes.</summary>
     private static readonly TimeSpan s_valid = TimeSpan.FromSeconds(8);
 
     private readonly Lock _gate = new();
@@ -42,7 +42,10 @@ internal sealed class LinkMonitor(
     private readonly LogThrottle _lines = new(linesAtOnce: 8, secondsEach: 60, pool.Time);
     private volatile NodeId[] _missing = [];
 
-    /// <summary>The faults of the links that a group lacks, and of those that lose large packets.</summary>
+    /// <summary>
+    /// Health conditions for recently probed faulty links: those to the voters of a group that has no leader or majority, and those that
+    /// drop large packets.
+    /// </summary>
     public IEnumerable<HealthCondition> Conditions
     {
         get
@@ -67,7 +70,7 @@ internal sealed class LinkMonitor(
         }
     }
 
-    /// <summary>Sets the members for lack of which placement groups have no majority.</summary>
+    /// <summary>Sets the unresponsive members of the groups, other than group 1, that have lost their majority.</summary>
     public void SetMissing(NodeId[] members)
     {
         _missing = members;
@@ -96,7 +99,7 @@ internal sealed class LinkMonitor(
         }
     }
 
-    /// <summary>Probes the suspects, as long as there are any, until the node stops.</summary>
+    /// <summary>Probes the members whose links may be faulty, whenever there are any, until the node stops.</summary>
     public async Task RunAsync()
     {
         while (true)

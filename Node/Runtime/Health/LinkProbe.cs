@@ -31,10 +31,12 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
     /// <summary>How many times longer than the small check the full one may take on a sound link: seven round trips against two.</summary>
     private const int FullChecksPerSmall = 5;
 
-    /// <summary>The time for a verdict.</summary>
+    /// <summary>The time limit of a probe.</summary>
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long the full check runs alone. The member logs the small one as a failed handshake.</summary>
+    /// <summary>
+    /// How long the full check runs before the small one starts. The small one is delayed because the member logs it as a failed handshake.
+    /// </summary>
     private static readonly TimeSpan s_headStart = TimeSpan.FromSeconds(0.5);
 
     /// <summary>The verdicts on single addresses, the most telling one first.</summary>
@@ -169,7 +171,7 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
         /// <summary>Null if the time has run out.</summary>
         public Task<LinkHealth?> Result { get; }
 
-        /// <summary>What it has last waited for.</summary>
+        /// <summary>The step that the check is waiting for, or was waiting for when it ended.</summary>
         public string Step { get; private set; } = "the handshake";
 
         private static async Task PingAsync(RemoteNode remote, int sentBytes, int replyBytes, CancellationToken limit)

@@ -4,20 +4,25 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Health;
 
-/// <summary>Picks the conditions that explain why the first group has no leader. A program's crash loop, for example, does not.</summary>
+/// <summary>
+/// Picks the conditions that explain why the first group (group 1, which every member replicates) has no leader. A program's crash loop,
+/// for example, does not.
+/// </summary>
 internal static class NoLeaderCauses
 {
-    /// <summary>The causes that make the advice of all others wrong.</summary>
+    /// <summary>The rank of causes that make the advice of all other causes wrong.</summary>
     private const int DecisiveRank = 0;
 
     /// <summary>The causes among some conditions, the most decisive one first.</summary>
     public static IEnumerable<HealthCondition> Among(IEnumerable<HealthCondition> conditions) =>
         conditions.Where(static one => RankOf(one) is not null).OrderBy(RankOf);
 
-    /// <summary>Gives the lack of a leader the remedies of its causes. Advice for another cause can lose data.</summary>
+    /// <summary>
+    /// Sets the remedy of the NoLeader condition from its actual causes. Following the advice for another cause can lose data.
+    /// </summary>
     public static void Advise(List<HealthCondition> conditions)
     {
-        // The other members of a superseded cluster must stay down.
+        // If 'ww recover' has replaced this cluster, its other members must stay down, so do not report them as faults.
         var isSuperseded = conditions.Exists(static one => one.Kind == ConditionKind.Superseded && one.Subject.Group == GroupInfo.First);
         if (isSuperseded)
         {
@@ -40,7 +45,8 @@ internal static class NoLeaderCauses
             Remedy = string.Join("; also ", RankOf(first) == DecisiveRank ? remedies.Take(1) : remedies),
         };
 
-        // A removal needs a leader, and a start does not repair every cause.
+        // Replace the usual remedies, which do not apply here: removing a member needs a leader, and restarting it does not fix every
+        // cause.
         for (var i = 0; i < conditions.Count; i++)
         {
             if (
@@ -64,7 +70,9 @@ internal static class NoLeaderCauses
                 or ConditionKind.LinkLosesLargePackets
                 or ConditionKind.MemberStopped;
 
-    /// <summary>Probes show this to callers without a login, so it has no names and no addresses.</summary>
+    /// <summary>
+    /// Counts the link faults by kind. Health endpoints show this text to callers without a login, so it has no names and no addresses.
+    /// </summary>
     private static string Count(List<HealthCondition> causes)
     {
         var counts = causes

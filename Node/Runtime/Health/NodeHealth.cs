@@ -5,7 +5,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Health;
 
-/// <summary>All conditions of a node. They are read from their sources on demand, and none of these waits. Safe for concurrent use.</summary>
+/// <summary>
+/// All health conditions of a node. They are read from their sources on demand, and no source blocks. Safe for concurrent use.
+/// </summary>
 internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, bool leavesOnStop)
 {
     private ImmutableArray<Func<IEnumerable<HealthCondition?>>> _sources = [consensus.Read];
@@ -18,7 +20,9 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     public void Add(Func<IEnumerable<HealthCondition?>> source) =>
         ImmutableInterlocked.Update(ref _sources, sources => sources.Add(source));
 
-    /// <summary>Adds a source of what other members have reported. That is left out where the node knows the same by itself.</summary>
+    /// <summary>
+    /// Adds a source of conditions that other members have reported. A report is omitted if this node has found the same condition itself.
+    /// </summary>
     public void AddReports(Func<IEnumerable<HealthCondition>> source) =>
         ImmutableInterlocked.Update(ref _reports, sources => sources.Add(source));
 
@@ -42,7 +46,7 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
     }
 
     /// <summary>The node's replicas as others see them, with their conditions and sizes.</summary>
-    /// <param name="all">Whether to list more than the first group.</param>
+    /// <param name="all">Whether to list all groups, and not only group 1.</param>
     public GroupStatus[] Survey(bool all)
     {
         // Read the status before the conditions, so that a replica that is reported as ready never comes with older conditions.

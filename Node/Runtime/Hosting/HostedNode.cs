@@ -119,7 +119,7 @@ internal sealed class HostedNode : HostedConnection
 
     private async Task StopHostAtEndAsync()
     {
-        // Failed cleanups belong to no node, so the host logs them.
+        // Failures of RPC cleanups are process-wide and belong to no single node, so the hosted service logs them.
         using var ended = new CancellationTokenSource();
         _ = Rpc.CleanupFailures.WatchAsync(failure => Startup.Log.CleanupFailed(_logger, failure), ended.Token);
         await _supervisor.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

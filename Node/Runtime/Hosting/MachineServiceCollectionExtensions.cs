@@ -38,7 +38,7 @@ public static class MachineServiceCollectionExtensions
         where TMachine : class, IReplicatedMachine => services.AddMachine<TMachine>(name, configure, hasTrial: false);
 
     /// <summary>
-    /// Registers a machine. With <c>hasTrial</c>, the start creates an instance, and checks that its contract has the same name.
+    /// Registers a state machine. With <c>hasTrial</c>, the start creates an instance, and checks that its contract has the same name.
     /// </summary>
     internal static IServiceCollection AddMachine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine

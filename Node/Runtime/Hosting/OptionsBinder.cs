@@ -4,7 +4,9 @@ using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Host.Hosting;
 
-/// <summary>Reads the options of a node from a configuration. Their names are the same as in all other places.</summary>
+/// <summary>
+/// Reads the options of a node from a configuration. The keys have the same names as the flags and environment variables.
+/// </summary>
 internal static class OptionsBinder
 {
     /// <summary>Sets the values of a section in a record, to which no other code may have a reference.</summary>

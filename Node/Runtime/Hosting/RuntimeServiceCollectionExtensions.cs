@@ -4,14 +4,14 @@ using Wetware.Client;
 
 namespace Wetware.Host.Hosting;
 
-/// <summary>Embeds the lean runtime by dependency injection.</summary>
+/// <summary>Embeds the runtime (a node without the optional modules) by dependency injection.</summary>
 public static class RuntimeServiceCollectionExtensions
 {
     /// <summary>
     /// Runs a node together with the host. Its options are read and checked when the host starts. Its <see cref="WetwareRuntime"/> and
-    /// <see cref="WetwareSession"/> can be injected anywhere, and calls wait for the start. After a transient fault the node restarts behind
-    /// them. After a fatal one the host stops, and its <c>Run</c> throws. Adds the health checks "wetware", "wetware-traffic" and
-    /// "wetware-live", with the tags "ready", "traffic" and "live". A rollout must wait for "ready".
+    /// <see cref="WetwareSession"/> can be injected anywhere, and calls wait for the start. After a transient fault the node restarts, and
+    /// the injected objects stay valid. After a fatal one the host stops, and its <c>Run</c> throws. Adds the health checks "wetware",
+    /// "wetware-traffic" and "wetware-live", with the tags "ready", "traffic" and "live". A rollout must wait for "ready".
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Changes the default options, with access to other services.</param>

@@ -6,7 +6,9 @@ using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Host.Hosting;
 
-/// <summary>Looks for the mistakes in a host's configuration that make a copy found a cluster of its own.</summary>
+/// <summary>
+/// Looks for the mistakes in a host's configuration that would make this instance bootstrap its own cluster instead of joining one.
+/// </summary>
 internal static class SectionCheck
 {
     private const string Usual = "Wetware";
@@ -18,7 +20,10 @@ internal static class SectionCheck
         nameof(RuntimeOptions.Discover),
     ];
 
-    /// <summary>Refuses what is certainly a mistake. What a released program may mean is refused only for a <see cref="Strict"/> host.</summary>
+    /// <summary>
+    /// Refuses a configuration that is certainly a mistake. One that an existing program might intend is refused only for a
+    /// <see cref="Strict"/> host.
+    /// </summary>
     /// <param name="options">The options of the node.</param>
     /// <param name="host">The services of the host, with its configuration and its log.</param>
     /// <exception cref="WetwareOptionsException">An option is in a section whose name is misspelt, or the addresses are empty.</exception>

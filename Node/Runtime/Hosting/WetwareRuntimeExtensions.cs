@@ -8,12 +8,13 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
 
-/// <summary>Adds the lean node and state machines to an application.</summary>
+/// <summary>Adds a node without the optional modules, and state machines to an application.</summary>
 public static class WetwareRuntimeExtensions
 {
     /// <summary>
-    /// Runs the lean node together with the host, with the options in the section <c>Wetware</c> of its configuration. Adds the node, its
-    /// session and clients, and health checks with the tags "ready", "traffic" and "live". A rollout must wait for "ready".
+    /// Runs a node without the optional modules together with the host, with the options in the section <c>Wetware</c> of its
+    /// configuration. Adds the node, its session and clients, and health checks with the tags "ready", "traffic" and "live". A rollout must
+    /// wait for "ready".
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="configure">Changes the options from the section.</param>

@@ -5,7 +5,7 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Host.Membership;
 
-/// <summary>The nodes of the cluster at the last tick of the membership loop, and the connections to them.</summary>
+/// <summary>The nodes of the cluster at the last tick of the gossip loop, and the connections to them.</summary>
 internal sealed class ClusterHosts(PeerId self, TableView table, PeerPool pool, Func<IReadOnlySet<string>> listLeaving) : IHosts
 {
     private const int ServerIdChars = 16;
@@ -34,7 +34,7 @@ internal sealed class ClusterHosts(PeerId self, TableView table, PeerPool pool, 
 
         if (name.Length != ServerIdChars)
         {
-            // A name that two nodes share must not choose one of them.
+            // If two nodes share the name, it resolves to neither.
             return List().Where(one => NodeName.Matches(one, name)).ToArray() is [var named] ? named : PeerId.None;
         }
 

@@ -6,7 +6,8 @@ namespace Wetware.Host.Membership;
 
 /// <summary>
 /// Notices that no datagram reaches this node, for example because only its TCP port is mapped. It then gossips over connections, and asks
-/// its peers to do the same. They still send empty datagrams, so it notices when those arrive again. Safe for concurrent use.
+/// its peers to do the same. The peers still send empty datagrams, so the node notices when datagrams arrive again. Safe for concurrent
+/// use.
 /// </summary>
 /// <param name="logger">Gets the warning.</param>
 /// <param name="advertised">The addresses of this node. If all are behind relays, it expects no datagram, and does not warn.</param>
@@ -15,10 +16,12 @@ internal sealed class DatagramWatch(ILogger logger, IEnumerable<Multiaddr> adver
     /// <summary>Milliseconds from a sent datagram until one must have arrived. Records live several times as long.</summary>
     private const ulong SilenceMs = 3_000;
 
-    /// <summary>Milliseconds for which the request of a peer counts. It repeats the request with each frame.</summary>
+    /// <summary>
+    /// Milliseconds for which a peer's request to gossip over a connection stays valid. The peer repeats the request with each frame.
+    /// </summary>
     private const ulong RequestMs = 15_000;
 
-    /// <summary>Peers that are served over connections. Further ones receive datagrams.</summary>
+    /// <summary>The maximum number of peers that get their gossip over connections on request. Further ones are sent datagrams.</summary>
     private const int PeersMax = 1_024;
 
     /// <summary>Frames that arrive over connections, with no datagram between them, before an operator is told.</summary>
@@ -41,7 +44,7 @@ internal sealed class DatagramWatch(ILogger logger, IEnumerable<Multiaddr> adver
     }
 
     /// <summary>Called before each short frame is sent.</summary>
-    /// <returns>Whether this node receives no datagrams, and whether the peer has said so of itself.</returns>
+    /// <returns>Whether this node receives no datagrams, and whether the peer has reported that it receives none.</returns>
     public (bool IsDeaf, bool IsPeerDeaf) Send(in PeerId peer, ulong now)
     {
         lock (_gate)

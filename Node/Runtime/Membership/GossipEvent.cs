@@ -3,7 +3,7 @@ using Wetware.Membership.Routing;
 
 namespace Wetware.Host.Membership;
 
-/// <summary>An event for the membership loop. Invariant: exactly one of the fields is set.</summary>
+/// <summary>An event for the gossip loop. Invariant: exactly one of the fields is set.</summary>
 internal readonly record struct GossipEvent
 {
     private GossipEvent(byte[]? frame, Multiaddr? seed, Profile? profile, Publication? publication)

@@ -14,13 +14,13 @@ using TopicMessage = Wetware.Membership.Gossip.TopicMessage;
 namespace Wetware.Host.Membership;
 
 /// <summary>
-/// Runs this node's membership on one loop: ticks, received frames, and snapshots of the routing table. Short frames are sent as datagrams
-/// to the port on which the peer also accepts connections, long ones over a connection. The protocol starts with the first peer,
-/// seed or message, so a single node does not pay for it.
+/// Runs this node's membership on an event loop, the gossip loop: ticks, received frames, and snapshots of the routing table. Short frames
+/// are sent as datagrams to the port on which the peer also accepts connections, long ones over a connection. The protocol starts with the
+/// first peer, seed or message, so a single node does not pay for it.
 /// </summary>
 internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 {
-    /// <summary>The number of frames that can wait for the loop. Further ones are dropped, which the protocol tolerates.</summary>
+    /// <summary>The number of frames that can wait for the gossip loop. Further ones are dropped, which the protocol tolerates.</summary>
     private const int FramesMax = 1_024;
 
     /// <summary>How old the list of remembered peers can be, in milliseconds.</summary>
@@ -55,10 +55,10 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         Table = new TableView(OwnTable());
     }
 
-    /// <summary>Called on the loop with each message of a topic. It must return quickly.</summary>
+    /// <summary>Called on the gossip loop with each message of a topic. It must return quickly.</summary>
     public event Action<TopicMessage>? Delivered;
 
-    /// <summary>Completes when the loop has ended. Fails if it ended by itself.</summary>
+    /// <summary>Completes when the gossip loop has ended. Fails if it ended by itself.</summary>
     public Task Ended => _started.Task.Unwrap();
 
     /// <summary>
@@ -110,7 +110,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
     /// <summary>Starts to listen.</summary>
     /// <param name="seeds">Addresses of other members.</param>
-    /// <param name="boot">Receives the boot packets that arrive at the sockets of this loop.</param>
+    /// <param name="boot">Receives the boot (peer discovery) packets that arrive at the sockets of this loop.</param>
     public void Start(IEnumerable<Multiaddr> seeds, BootLoop? boot)
     {
         Invariant.Check(_loop is null);
@@ -150,10 +150,10 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         await publication.Sent.Task.ConfigureAwait(false);
     }
 
-    /// <summary>Leaves the cluster and ends the loop.</summary>
+    /// <summary>Leaves the cluster and ends the gossip loop.</summary>
     public async ValueTask DisposeAsync()
     {
-        // The loop never waits, so its last turn is short.
+        // The gossip loop never blocks, so waiting for its last iteration takes little time.
         Running().Dispose();
         await _sockets.DisposeAsync().ConfigureAwait(false);
         Endpoint.Dispose();
@@ -192,14 +192,14 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         Remember(Now);
         if (!Endpoint.Node.HasYielded)
         {
-            // A node that has yielded to a duplicate of its identity must not announce a leave: the duplicate keeps running.
+            // A node that stops because another process has its identity must not announce a leave: that process keeps running.
             Endpoint.Leave(Now);
         }
 
         SendAll();
     }
 
-    /// <summary>Returns the loop, and starts it if necessary.</summary>
+    /// <summary>Returns the gossip loop, and starts it if necessary.</summary>
     private EventLoop<GossipEvent> Running()
     {
         lock (_starting)
@@ -322,7 +322,8 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         {
             if (frame.To is not { } member)
             {
-                // This frame is an introduction to a bare address. It is not sealed, because the peer there is unknown.
+                // This frame introduces the node to a seed address. It is sent without a per-peer seal, because the peer at that address is
+                // unknown.
                 _ = MeetAsync(frame.Address!, frame.Bytes.ToArray());
                 continue;
             }

@@ -35,7 +35,7 @@ internal sealed class GossipSockets(NodeNetwork network, TimeProvider time) : IA
 
     /// <summary>Begins to receive.</summary>
     /// <param name="frames">Receives each frame, on any thread. The frame is valid during the call.</param>
-    /// <param name="boot">Receives the boot packets. If it is null, they count as frames.</param>
+    /// <param name="boot">Receives the boot (peer discovery) packets. If it is null, they count as frames.</param>
     public void Start(Action<ReadOnlySpan<byte>> frames, BootLoop? boot)
     {
         foreach (var socket in _sockets)

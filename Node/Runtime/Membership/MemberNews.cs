@@ -5,12 +5,15 @@ using Wetware.Membership.Gossip;
 
 namespace Wetware.Host.Membership;
 
-/// <summary>Logs and counts the joins, leaves, suspicions and deaths that gossip has seen. Runs on the gossip's loop.</summary>
+/// <summary>Logs and counts the joins, leaves, suspicions and deaths that gossip has seen. Runs on the gossip loop.</summary>
 internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger, TimeProvider time)
 {
     public static readonly string[] Kinds = ["joined", "left", "suspected", "died"];
 
-    /// <summary>A node that enters a large cluster sees thousands of joins at once. They must not use up the lines for deaths.</summary>
+    /// <summary>
+    /// Each kind of event has its own throttle. A node that enters a large cluster sees thousands of joins, which must not suppress the log
+    /// lines about deaths.
+    /// </summary>
     private readonly Dictionary<string, LogThrottle> _throttles = Kinds.ToDictionary(
         static kind => kind,
         _ => new LogThrottle(linesAtOnce: 50, secondsEach: 2, time),

@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Membership;
 
-/// <summary>The names that gossip can carry.</summary>
+/// <summary>Validates the names of pub/sub topics, which must fit into gossip frames.</summary>
 internal static class TopicName
 {
     /// <exception cref="WetwareException">The name is not valid.</exception>

@@ -4,7 +4,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Host.Modules;
 
-/// <summary>Lets a module act for an account that is not connected. Valid once the module runs.</summary>
+/// <summary>Lets a module act for an account (the peer id of a client or node) that is not connected. Valid once the module runs.</summary>
 internal interface IAccounts
 {
     /// <summary>The certificate of this node; empty if it has none.</summary>

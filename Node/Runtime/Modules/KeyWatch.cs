@@ -5,7 +5,9 @@ using Wetware.Queue;
 
 namespace Wetware.Host.Modules;
 
-/// <summary>Notices that a key in this node's replica has changed. It needs no timer, so an idle cluster stays idle.</summary>
+/// <summary>
+/// Notices that a key of the key-value store has changed in this node's replica. It needs no timer, so an idle cluster stays idle.
+/// </summary>
 internal sealed class KeyWatch(GroupReplica replica, ReplicatedQueues machine, byte[] key)
 {
     private readonly ChangeSignal _changed = new();

@@ -16,7 +16,10 @@ using TopicMessage = Wetware.Membership.Gossip.TopicMessage;
 
 namespace Wetware.Host.Modules;
 
-/// <summary>The run of a node for which a module is created. It is the module's only way into the node. Safe for concurrent use.</summary>
+/// <summary>
+/// A module's access to the node, for one run (from a start to the stop). A module reaches the node in no other way. Safe for concurrent
+/// use.
+/// </summary>
 public sealed class ModuleContext
 {
     private readonly ModuleParts _node;
@@ -52,7 +55,7 @@ public sealed class ModuleContext
     /// <summary>The peers that are believed to run now.</summary>
     public RoutingSnapshot RoutingTable => _node.Gossip.Table.Snapshot;
 
-    /// <summary>The node's status in the first group.</summary>
+    /// <summary>The node's status in the first group: Raft group 1, which every member replicates.</summary>
     public GroupStatus Status => _node.Member.Group.Status;
 
     /// <summary>Completes at the next change of <see cref="Status"/>. To miss none, read this property first.</summary>
@@ -148,13 +151,16 @@ public sealed class ModuleContext
     }
 
     /// <summary>Watches a background job. Its failure is logged and becomes the condition <see cref="ConditionKind.JobFailed"/>.</summary>
-    /// <param name="name">What it looks after.</param>
+    /// <param name="name">The job's name, for logs and health conditions.</param>
     /// <param name="job">The running job.</param>
     /// <param name="stopping">The job's own signal to end. Any other cancellation is a failure.</param>
     /// <returns>Completes with the job, and never fails.</returns>
     public Task SuperviseAsync(string name, Task job, CancellationToken stopping) => Jobs.WatchAsync(name, job, stopping);
 
-    /// <summary>The runtime's own keys have no dot, and neither have the two stored namespaces of programs.</summary>
+    /// <summary>
+    /// Validates a namespace of keys. A dot keeps modules out of the runtime's own namespaces, which have none. The two namespaces that the
+    /// programs module already has in stored data are exempt.
+    /// </summary>
     private static string Checked(string space) =>
         space is "programs" or ServiceNames.Names || (space.AsSpan().Contains('.') && !space.AsSpan().Contains('/'))
             ? space

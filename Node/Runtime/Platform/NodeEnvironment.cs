@@ -9,7 +9,8 @@ namespace Wetware.Host.Platform;
 
 /// <summary>
 /// What one run of a node gets from the outside: its options, clock, network, data folder and logger. It also has the lifetime of the run:
-/// it supervises the jobs and owns the parts, so that a start that fails half-way and a stop release them in the same way.
+/// it supervises the jobs and owns the node's disposable components (parts), so that a start that fails half-way and a stop release them in
+/// the same way.
 /// </summary>
 internal sealed class NodeEnvironment : IAsyncDisposable
 {
@@ -60,7 +61,9 @@ internal sealed class NodeEnvironment : IAsyncDisposable
     /// <summary>Starts a job that lasts until <see cref="Stopping"/>. Must be called during the start.</summary>
     public void Run(string name, Func<CancellationToken, Task> job) => _running.Add(Jobs.WatchAsync(name, job(Stopping), Stopping));
 
-    /// <summary>Takes a part, to dispose it before all earlier ones. Must be called during the start.</summary>
+    /// <summary>
+    /// Takes ownership of a part. Parts are disposed in the reverse order of these calls. Must be called during the start.
+    /// </summary>
     public T Own<T>(T part)
         where T : class
     {
@@ -69,7 +72,7 @@ internal sealed class NodeEnvironment : IAsyncDisposable
         return part;
     }
 
-    /// <summary>Disposes a part ahead of its turn.</summary>
+    /// <summary>Disposes a part now, instead of when the node stops.</summary>
     public async ValueTask ReleaseAsync(object part)
     {
         Invariant.Check(_parts.Remove(part));

@@ -16,7 +16,9 @@ namespace Wetware.Host.Replication;
 internal sealed class CommandLimiter(FairSemaphore<CommandLimiter> shared)
 #pragma warning restore CA1001
 {
-    /// <summary>Bytes of a command that costs no more than any call. It does not wait for those of other sessions.</summary>
+    /// <summary>
+    /// A command up to this many bytes costs no more than any other call, so it does not wait for the commands of other sessions.
+    /// </summary>
     private const int SmallBytesMax = 2 << 10;
 
     /// <summary>Bytes of all commands in flight, however large the budget is. More would not keep the disk busier.</summary>

@@ -145,7 +145,7 @@ internal sealed class Forwarder(
     {
         patience.Dispose();
         Complete();
-        // The answers to one client leave together.
+        // Batch the answers, so that those to one client are sent together.
         using (AnswerBatch.Begin())
         {
             foreach (var command in commands)

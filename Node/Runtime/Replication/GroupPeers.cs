@@ -13,7 +13,7 @@ namespace Wetware.Host.Replication;
 
 /// <summary>Calls other members about their replicas. Safe for concurrent use.</summary>
 /// <param name="health">The replicas of this node.</param>
-/// <param name="first">The first group, which contains all members.</param>
+/// <param name="first">Raft group 1, which contains all members.</param>
 /// <param name="pool">The connections to other nodes.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
 internal sealed class GroupPeers(
@@ -76,7 +76,10 @@ internal sealed class GroupPeers(
         }
     }
 
-    /// <summary>The state of the replicas on all members, and on some other nodes, as far as they answer. This wakes no group.</summary>
+    /// <summary>
+    /// The status of the replicas on all members and on the nodes in <c>others</c>. Nodes that do not answer are omitted. Idle groups stay
+    /// idle.
+    /// </summary>
     public async Task<List<GroupStatus>> SurveyAsync(IEnumerable<NodeId> others, CancellationToken stop)
     {
         var members = first.Status.Voters.Concat(first.Status.Learners).Concat(others).Except([Self]).ToArray();
@@ -128,7 +131,7 @@ internal sealed class GroupPeers(
             var replicas = await CallAsync(member, Patience, static (remote, limit) => ReadAsync(remote, all: true, limit), stop)
                 .ConfigureAwait(false);
             _silent.TryRemove(member, out _);
-            // A machine that has lost its disk answers with a new member number. Its replicas must not count for the old member.
+            // A host that has lost its disk answers with a new member number. Its replicas must not count for the old member.
             return replicas.FindAll(status => status.Node == member);
         }
         catch (WetwareException)

@@ -6,7 +6,8 @@ using Wetware.Protocol;
 namespace Wetware.Host.Replication;
 
 /// <summary>
-/// The planned members of a placement group. The first group stores one such entry for each placement group, in the placement directory.
+/// The planned members of a placement group (a Raft group other than group 1). Group 1 stores one such entry for each, in the placement
+/// directory. A move is a change of the group's members. A group is founded once it has had a leader.
 /// </summary>
 /// <param name="Id">The group.</param>
 /// <param name="Replicas">The number of voters that it gets if there are enough nodes.</param>
@@ -31,7 +32,10 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// <summary>The wanted members that were not voters when the last move ended.</summary>
     public ImmutableArray<NodeId> Coming { get; init; } = [];
 
-    /// <summary>The learners that stand by for a vote. Invariant: none is wanted, and there are none below cluster level 4.</summary>
+    /// <summary>
+    /// The learners that stand by for a vote. Invariant: none is wanted, and there are none below cluster level 4 (an older version of the
+    /// replicated behaviour).
+    /// </summary>
     public ImmutableArray<NodeId> Spares { get; init; } = [];
 
     /// <summary>The spares that have caught up, and whose machine runs. Not stored.</summary>
@@ -46,7 +50,8 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     public LogIndex Settled { get; init; }
 
     /// <summary>
-    /// How often an operator has recovered the group; see <see cref="Consensus.GroupEpoch"/>. Zero below cluster level 5.
+    /// The group's epoch: how often an operator has recovered it after a lost majority; see <see cref="Consensus.GroupEpoch"/>. Zero below
+    /// cluster level 5.
     /// </summary>
     public int Epoch { get; init; }
 

@@ -6,7 +6,7 @@ using Wetware.Protocol;
 namespace Wetware.Host.Replication;
 
 /// <summary>Passes requests on to the members that have a replica of their group. Safe for concurrent use.</summary>
-/// <param name="router">Serves a request if it is this node's turn.</param>
+/// <param name="router">Serves a request if the chosen member is this node.</param>
 /// <param name="peers">The other members.</param>
 /// <param name="timeout">How long a member has for a small request.</param>
 internal sealed class GroupRelay(GroupRouter router, GroupPeers peers, TimeSpan timeout)

@@ -12,8 +12,8 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Replication;
 
 /// <summary>
-/// What the machines of a group need from this node's replica: it takes a command to the leader, and confirms that the state is current.
-/// It does not look into a command, and never retries one. Safe for concurrent use.
+/// Gives the state machines of a Raft group access to this node's replica: it sends a command to the leader, and confirms that the local
+/// state is current for a read. It does not parse commands, and never retries one. Safe for concurrent use.
 /// </summary>
 internal sealed class GroupReplica : ICommandTarget, IDisposable
 {
@@ -56,7 +56,8 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
     {
         if (Group is { IsAsleep: true, Topology: { IsLeader: false } status })
         {
-            // A sleeping follower would not notice that its leader is gone. This event wakes it.
+            // The follower of an idle (quiescent) group expects no heartbeats, so it would not notice that its leader is gone. This event
+            // wakes it.
             _ = Loop.Post(new RaftEvent(RaftEventKind.Unreachable, Group.Id) { Node = status.Leader });
         }
 
@@ -71,7 +72,7 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
     /// <inheritdoc cref="ReadIndexBatcher.RunAsync"/>
     public ValueTask ReadAsync(Action onLoop, Resumption resumption) => _reads.RunAsync(onLoop, resumption);
 
-    /// <summary>Runs an action on the loop, unless that has ended.</summary>
+    /// <summary>Runs an action on the Raft loop, unless that loop has ended.</summary>
     public void Post(Action action) => _ = Loop.Post(new RaftEvent(RaftEventKind.Call, Group.Id) { Subject = action });
 
     /// <exception cref="WetwareException">The state of this replica is not that of the cluster.</exception>

@@ -11,15 +11,16 @@ internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, Re
     /// <summary>The longest wait, after which a client has to ask again.</summary>
     private const uint WaitMillisecondsMax = 60_000;
 
-    /// <summary>The number of the object that a long poll waits for, such as a queue.</summary>
+    /// <summary>The id of the object that a long poll waits on, such as a queue.</summary>
     public uint Subject { get; init; }
 
     /// <summary>In a wait for an offset: that offset.</summary>
     public ulong Offset { get; init; }
 
     /// <summary>
-    /// In a wait for a ready message: whether only a message of a lane without a lease counts. It travels in <see cref="Offset"/>, which a
-    /// member before version 0.3.1 ignores: that member waits for any message.
+    /// In a wait for a ready message: whether to wait for a message in a lane (a queue's sequence of messages with one group key) that has
+    /// no leased message. It travels in <see cref="Offset"/>, which a member before version 0.3.1 ignores: that member waits for any
+    /// message.
     /// </summary>
     public bool WantsIdleLane
     {

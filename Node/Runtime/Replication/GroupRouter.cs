@@ -22,7 +22,7 @@ internal sealed class GroupRouter : IGroupRouter
     private readonly GroupRelay _relay;
     private readonly ConcurrentDictionary<GroupId, LocalGroup> _local = new();
 
-    // Each request to an unknown group reads the placement directory, so concurrent reads are joined.
+    // Each request to an unknown group reads the placement directory (which members replicate each group), so concurrent reads are joined.
     private readonly ReadCoalescer<List<GroupPlace>> _localPlaces;
     private readonly ReadCoalescer<List<GroupPlace>> _places;
 
@@ -30,7 +30,7 @@ internal sealed class GroupRouter : IGroupRouter
     private Task? _informed;
 
     /// <param name="first">The first group, of which every node has a replica.</param>
-    /// <param name="directory">The places of the other groups.</param>
+    /// <param name="directory">The planned members of the other groups.</param>
     /// <param name="peers">The other members.</param>
     public GroupRouter(LocalGroup first, IGroupPlaces directory, GroupPeers peers)
     {
@@ -86,13 +86,16 @@ internal sealed class GroupRouter : IGroupRouter
             ? ServeAsync(request, stop)
             : Peers.CallAsync(member, GroupPeers.Patience, (remote, limit) => GroupRelay.RelayAsync(remote, request, limit), stop);
 
-    /// <summary>Answers a request from this node's replica. It is dropped if another member should be asked.</summary>
+    /// <summary>Answers a request from this node's replica. The outcome is <c>Dropped</c> if another member should be asked.</summary>
     public async Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop) =>
         FindLocal(request.Group) is { } local && (IsServing(local, request) || local.MachineFor(request).IsAboutReplica(request))
             ? await local.MachineFor(request).ServeAsync(request, default, stop).ConfigureAwait(false)
             : Outcome.Dropped($"group {request.Group} has no leader that member {Peers.Self} knows; see 'ww group ls'");
 
-    /// <summary>Retries queries, and the commands that have no session. One that may have been applied is not sent again.</summary>
+    /// <summary>
+    /// Retries queries, and the commands that carry no client session for deduplication. A command that may have been applied is not sent
+    /// again.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<Outcome> RetryAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
@@ -126,8 +129,8 @@ internal sealed class GroupRouter : IGroupRouter
 
     private async Task<Outcome> LocateAndSendAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
-        // The first request waits for a current directory. Members that were away while their group was recovered can elect a leader of the
-        // old epoch, and commands sent to it would be lost.
+        // The first request waits for a current directory. Members that were away while their group was recovered can elect a leader among
+        // themselves, and commands sent to it would be lost.
         _informed ??= _places.ReadAsync().WaitAsync(GroupPeers.Patience, Time, CancellationToken.None);
         await _informed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -146,7 +149,7 @@ internal sealed class GroupRouter : IGroupRouter
             : await _relay.PassOnAsync(place, request, stop).ConfigureAwait(false);
     }
 
-    /// <summary>This node's machine for a request, if it is known that no other member should be asked first.</summary>
+    /// <summary>This node's service for a request; null unless it is known that no other member should be asked first.</summary>
     private IGroupService? FindHome(in GroupRequest request)
     {
         if (request.Group == GroupInfo.First)

@@ -4,7 +4,7 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Replication;
 
-/// <summary>Takes requests to the machines of all groups, wherever their replicas are. Safe for concurrent use.</summary>
+/// <summary>Routes requests to the state machines of all Raft groups, wherever their replicas are. Safe for concurrent use.</summary>
 internal interface IGroupRouter
 {
     /// <summary>The clock of the node.</summary>
@@ -14,7 +14,7 @@ internal interface IGroupRouter
     /// Sends a request with retries, for a sender that has none of its own, such as the node's background work. A command returns any
     /// outcome; other requests throw unless they are answered.
     /// </summary>
-    /// <exception cref="WetwareException">There is no such group, or it has not answered another request than a command.</exception>
+    /// <exception cref="WetwareException">There is no such group, or a request that is not a command got no answer.</exception>
     Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken);
 
     /// <summary>
@@ -28,7 +28,10 @@ internal interface IGroupRouter
     /// <summary>This node's replica of a group; null if it has none.</summary>
     LocalGroup? FindLocal(GroupId group) => null;
 
-    /// <summary>The cluster level of a group, or that of the first one if this node has no replica; 0 if it is not known.</summary>
+    /// <summary>
+    /// The cluster level (version of the replicated behaviour) of a group, or that of group 1 if this node has no replica; 0 if it is
+    /// unknown.
+    /// </summary>
     int LevelOf(GroupId group) => 0;
 
     /// <summary>The node to which this one forwards the commands of a group; none if it leads the group, or does not know who does.</summary>

@@ -6,15 +6,17 @@ namespace Wetware.Host.Replication;
 /// <summary>Serves the requests for one state machine of a group, through this node's replica. Safe for concurrent use.</summary>
 internal interface IGroupService
 {
-    /// <summary>Whether it is stopped, slow or doubtful, so that other members should be asked first.</summary>
+    /// <summary>
+    /// Whether the local state machine is stopped, slow or possibly diverged, so that other members should be asked first.
+    /// </summary>
     bool IsDown => false;
 
     /// <summary>Whether a request asks about this replica itself, which then answers even without a vote or a leader.</summary>
     bool IsAboutReplica(in GroupRequest request) => false;
 
     /// <summary>
-    /// Makes one attempt. The request is dropped if another member should be asked. Its bytes and the recipient's buffer are borrowed until
-    /// the task ends.
+    /// Makes one attempt. The outcome is <c>Dropped</c> if another member should be asked. Its bytes and the recipient's buffer are
+    /// borrowed until the task ends.
     /// </summary>
     ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop);
 

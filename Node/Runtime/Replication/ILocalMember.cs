@@ -24,15 +24,19 @@ internal interface ILocalMember
 
     RaftLoop Loop { get; }
 
-    /// <summary>The first group. It has the state of the cluster itself, and all queues that are not placed elsewhere.</summary>
+    /// <summary>
+    /// Raft group 1, which every member replicates. It has the state of the cluster itself, and all queues that are not placed elsewhere.
+    /// </summary>
     RaftGroup Group { get; }
 
     TimeSpan ProposalTimeout { get; }
 
-    /// <summary>The cluster level that the data folder requires.</summary>
+    /// <summary>The cluster level (format version) that the data folder requires.</summary>
     FolderLevel Folder { get; }
 
-    /// <summary>The log of all groups. Only its store of parts can be used outside the Raft loop.</summary>
+    /// <summary>
+    /// The log of all groups. Only its store of snapshot parts (the files that snapshots refer to) can be used outside the Raft loop.
+    /// </summary>
     WriteAheadLog StoredLog { get; }
 
     SnapshotStore Snapshots { get; }

@@ -2,10 +2,12 @@ using Wetware.Host.Consensus;
 
 namespace Wetware.Host.Replication;
 
-/// <summary>This node's replica of a group, with its machines.</summary>
+/// <summary>This node's replica of a group, with its state machines.</summary>
 /// <param name="Replica">Replicates the commands of both.</param>
 /// <param name="BuiltIn">Serves <see cref="RequestTarget.BuiltIn"/>.</param>
-/// <param name="Application">Serves <see cref="RequestTarget.Application"/>; null in the first group, where such requests are malformed.</param>
+/// <param name="Application">
+/// Serves <see cref="RequestTarget.Application"/>; null in group 1, where such requests are malformed.
+/// </param>
 internal sealed record LocalGroup(GroupReplica Replica, IGroupService BuiltIn, IGroupService? Application)
 {
     public RaftGroup Group => Replica.Group;

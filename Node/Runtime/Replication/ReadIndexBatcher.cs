@@ -10,7 +10,7 @@ namespace Wetware.Host.Replication;
 /// Lets concurrent queries share one ReadIndex round, in which the leader confirms that it still leads. Those that arrive during a round
 /// wait for the next, so each is confirmed after its arrival. Safe for concurrent use.
 /// </summary>
-/// <param name="read">Passes a read to the loop, with its timeout.</param>
+/// <param name="read">Passes a read to the Raft loop, with its timeout.</param>
 /// <param name="timeout">How long a query may take.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ReadIndexBatcher(Action<PendingRead, TimeSpan> read, TimeSpan timeout, TimeProvider time)
@@ -24,7 +24,7 @@ internal sealed class ReadIndexBatcher(Action<PendingRead, TimeSpan> read, TimeS
 
     private long _startedAt;
 
-    /// <summary>Runs an action on the loop, once this replica can answer linearizably.</summary>
+    /// <summary>Runs an action on the Raft loop, once this replica can answer linearizably.</summary>
     /// <exception cref="WetwareException">No leader confirmed that in time.</exception>
     public ValueTask RunAsync(Action answer, Resumption resumption)
     {
@@ -57,7 +57,7 @@ internal sealed class ReadIndexBatcher(Action<PendingRead, TimeSpan> read, TimeS
     private void End(List<Query> queries)
     {
         Complete();
-        // The answers to one client leave together.
+        // Batch the answers, so that those to one client are sent together.
         using (AnswerBatch.Begin())
         {
             foreach (var query in queries)

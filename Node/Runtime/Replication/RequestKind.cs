@@ -14,6 +14,6 @@ internal enum RequestKind : byte
     AwaitChanges = 3,
     AwaitOffset = 4,
 
-    /// <summary>A query that any replica answers from what it has.</summary>
+    /// <summary>A query that any replica answers from its local state, which may be out of date.</summary>
     StaleQuery = byte.MaxValue,
 }

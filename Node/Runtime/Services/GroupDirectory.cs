@@ -8,12 +8,15 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services;
 
-/// <summary>The places of the groups: keys in the first group, and this node's copy of them. Safe for concurrent use.</summary>
+/// <summary>
+/// The placement directory: the planned members (place) of each Raft group, stored as keys in the first group (group 1), and this node's
+/// cache of them. Safe for concurrent use.
+/// </summary>
 /// <param name="keys">The keys, read linearizably.</param>
 /// <param name="localKeys">The same keys, as far as this node has them.</param>
 internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys) : IGroupPlaces
 {
-    /// <summary>The service of the keys.</summary>
+    /// <summary>The namespace of the reserved keys.</summary>
     public const string Service = "groups";
 
     /// <summary>The start of the keys of places. The number of the group follows.</summary>

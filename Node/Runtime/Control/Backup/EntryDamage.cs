@@ -9,11 +9,13 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Host.Control.Backup;
 
 /// <summary>
-/// Where a transaction in a damaged entry is damaged. Each payload has a checksum of its own. A CRC is linear, so the differences of these
-/// checksums add up to that of the record exactly if nothing else is damaged.
+/// Locates the damage in a log entry that holds a transaction. Each payload has a checksum of its own. A CRC is linear, so the errors in
+/// the payload checksums explain the error in the whole record's checksum exactly if only payloads are damaged.
 /// </summary>
 /// <param name="Operations">The damaged messages and values: the place in the transaction, and the queue or the key.</param>
-/// <param name="IsProven">Whether the rest is known to be sound. Otherwise it is only well-formed, and all its payloads count as damaged.</param>
+/// <param name="IsProven">
+/// Whether the rest is known to be sound. Otherwise it is only well-formed, and all its payloads count as damaged.
+/// </param>
 internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)> Operations, bool IsProven)
 {
     /// <summary>Returns null unless the entry is still a transaction.</summary>

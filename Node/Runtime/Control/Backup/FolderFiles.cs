@@ -77,10 +77,12 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
     private const string Held = ".held";
     private const string Revocations = "revocations";
 
-    /// <summary>The first format of a log that only releases with the file <c>security</c> write.</summary>
+    /// <summary>
+    /// The lowest log format whose data folder must have the file <c>security</c>: every release that writes this format writes the file.
+    /// </summary>
     private const int SecurityFormatMin = 4;
 
-    /// <summary>Files of one kind whose damage gets a line each.</summary>
+    /// <summary>The maximum number of damaged files of one kind that are reported individually.</summary>
     private const int NamedMax = 100;
 
     /// <summary>Checks each block against its id, and that each held blob has all its blocks.</summary>
@@ -119,7 +121,9 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         }
     }
 
-    /// <summary>Reads the small files, and marks those without a checksum or signature, of which only the form is checked.</summary>
+    /// <summary>
+    /// Verifies the small files. A file without a checksum or signature gets only a syntax check, and the report says so.
+    /// </summary>
     /// <param name="folder">The data folder.</param>
     /// <param name="ns">The cluster's name; null if it is not known.</param>
     public void VerifySmall(string folder, string? ns)
@@ -158,7 +162,7 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         found.Add($"files     {(names.Count == 0 ? "none" : string.Join(", ", names))}");
     }
 
-    /// <summary>Names the files that protect a node, and that the rest of its folder proves to be missing.</summary>
+    /// <summary>Reports security files that are missing although the rest of the data folder shows that they must exist.</summary>
     /// <param name="folder">The data folder.</param>
     /// <param name="key">The file of the node's key.</param>
     /// <param name="format">The format of its log.</param>

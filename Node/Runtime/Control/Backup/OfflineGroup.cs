@@ -14,7 +14,7 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Control.Backup;
 
-/// <summary>The state of a group that does not run, from a backup or a data folder.</summary>
+/// <summary>The state of a Raft group, loaded from a backup or a data folder without running Raft.</summary>
 internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 {
     private const ulong PageBytes = 1 << 20;
@@ -127,7 +127,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         }
     }
 
-    /// <summary>Applies a command as the next entry.</summary>
+    /// <summary>Applies a command as the next entry. Nothing is written to the log.</summary>
     public QueueStatus Execute(QueueCommand command) => QueueCodec.DecodeReply(Apply(GroupCalls.Encode(command).Span)).Status;
 
     /// <summary>Applies an encoded command as the next entry, and returns its reply.</summary>
@@ -139,7 +139,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         return reply.WrittenMemory;
     }
 
-    /// <summary>The keys of the cluster itself with a prefix.</summary>
+    /// <summary>Lists the reserved (internal) keys that start with a prefix.</summary>
     public List<KeyValue> List(ReadOnlyMemory<byte> prefix)
     {
         var all = new List<KeyValue>();
@@ -196,7 +196,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         }
     }
 
-    /// <returns>False if the entry after <see cref="Last"/> has spoilt the state.</returns>
+    /// <returns>False if the entry after <see cref="Last"/> failed halfway, so that the state is unusable.</returns>
     private bool ApplyThrough(LogIndex end, GroupLog stored, RawNode members, DamageTolerance tolerance)
     {
         var entries = new EntryBuffer();

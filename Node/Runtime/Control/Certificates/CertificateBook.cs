@@ -12,13 +12,14 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Control.Certificates;
 
 /// <summary>
-/// Replicates certificates: the renewals that an operator hands over, and those that clients have presented. Each is signed, and has a
-/// reserved key that is named after its peer. Safe for concurrent use.
+/// Replicates certificates: the renewals that an operator hands over, and those that clients have presented. Each is signed, and is stored
+/// under an internal key of the key-value store that is named after its peer. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// A certificate outlives the connection that has shown it. A client starts a detached program in January, and shows its renewed
 /// certificate to node A in November. In the next February, the program moves to node B, with the certificate of January. B admits the
-/// owner because the book has the one of November. Tokens, delegated capabilities, and nodes that were down are covered in the same way.
+/// owner because the certificate of November is replicated. Tokens, delegated capabilities, and nodes that were down are covered in the
+/// same way.
 /// </remarks>
 /// <param name="admission">Receives the stored certificates, and has the presented ones.</param>
 /// <param name="census">Decides which of the presented ones are stored.</param>
@@ -46,7 +47,7 @@ internal sealed class CertificateBook(
 
     private const string Peers = "peer/";
 
-    /// <summary>Each change writes this key, so an idle node reads no other.</summary>
+    /// <summary>Every change also writes this key, so a node detects changes by reading this key alone.</summary>
     private const string Version = "version";
 
     private static readonly TimeSpan s_storeTimeout = TimeSpan.FromSeconds(5);
@@ -92,9 +93,9 @@ internal sealed class CertificateBook(
         _ = StoreAsync(stop);
     }
 
-    /// <summary>Takes renewals into use on this node at once, and stores them if the cluster has a leader.</summary>
+    /// <summary>Starts using renewed certificates on this node at once, and stores them if the cluster has a leader.</summary>
     /// <returns>Whether each of them, or a better one, is stored.</returns>
-    /// <exception cref="WetwareException">One is not of the newest key of the authority. Then none is used.</exception>
+    /// <exception cref="WetwareException">One was not issued by the newest key of the authority. Then none is used.</exception>
     public async Task<bool> RenewAsync(IEnumerable<ReadOnlyMemory<byte>> signed, CancellationToken cancellationToken)
     {
         MembershipCertificate[] renewals = [.. signed.Select(bytes => Check(bytes.Span))];
@@ -136,7 +137,9 @@ internal sealed class CertificateBook(
         return refusal is null ? certificate! : throw new WetwareException(FailureReason.Denied, refusal);
     }
 
-    /// <summary>Verifies a signature only once.</summary>
+    /// <summary>
+    /// Parses a stored certificate. One that is already known with the same bytes is reused, so that its signature is verified only once.
+    /// </summary>
     private MembershipCertificate? Open(KeyEntry entry, Content known) =>
         !PeerId.TryParse(entry.Key.AsSpan(Peers.Length), out var peer) ? null
         : known.Certificates.TryGetValue(peer, out var same) && same.Bytes.Span.SequenceEqual(entry.Value.Span) ? same
@@ -223,7 +226,9 @@ internal sealed class CertificateBook(
         }
     }
 
-    /// <summary>Whether the replica lacks a certificate, and has no better one.</summary>
+    /// <summary>
+    /// Whether a certificate should be stored: its peer needs it for admission, and it outranks the stored one, if there is one.
+    /// </summary>
     private bool IsNews(MembershipCertificate certificate, Content stored) =>
         admission.Counts(certificate) && admission.Outranks(certificate, stored.Certificates.GetValueOrDefault(certificate.Peer));
 

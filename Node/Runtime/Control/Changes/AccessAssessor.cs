@@ -12,7 +12,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Control.Changes;
 
-/// <summary>Assesses policies, revocations and rotations. Safe for concurrent use.</summary>
+/// <summary>
+/// Predicts the effects of a new policy, a revocation or a rotation of the authority's key, before it is made. Safe for concurrent use.
+/// </summary>
 internal sealed class AccessAssessor(
     RaftGroup first,
     GroupSurveyor surveyor,
@@ -30,7 +32,9 @@ internal sealed class AccessAssessor(
     /// <summary>A node reads a new certificate within a second, and a script may revoke the old key directly after it has written them.</summary>
     private static readonly TimeSpan s_reloadMax = TimeSpan.FromSeconds(3);
 
-    /// <summary>Adds the effects on programs to those on rights.</summary>
+    /// <summary>
+    /// Assesses a new policy: its effects on rights, on the roles in use, and on work that accounts own, such as programs.
+    /// </summary>
     public async Task<Assessment> AssessAsync(PolicyChange policy, CancellationToken stop)
     {
         var certificates = Collect([holdings.ReadOwn()]);
@@ -83,7 +87,9 @@ internal sealed class AccessAssessor(
     private static Effect Depends(ConditionSeverity severity, string subject, string message, string remedy) =>
         new(EffectKind.Dependent, severity, subject, message) { Remedy = remedy };
 
-    /// <summary>A section that vanishes while clients have its role was more likely cut off or misspelt than retired.</summary>
+    /// <summary>
+    /// Reports removed sections whose role is still in clients' certificates. A truncated file or a typo is the likeliest cause.
+    /// </summary>
     private static IEnumerable<Effect> OfRolesInUse(PolicyChange policy, IEnumerable<MembershipCertificate> known) =>
         from certificate in known
         from role in certificate.Roles
@@ -180,7 +186,10 @@ internal sealed class AccessAssessor(
         }
     }
 
-    /// <summary>New certificates let the excluded peers in again, so their folders and blobs are not lost.</summary>
+    /// <summary>
+    /// Assesses the revocation of a key of the authority. The folders and blobs of the excluded peers do not count as lost, because new
+    /// certificates would admit those peers again.
+    /// </summary>
     private async Task<List<Effect>> OfAuthorityAsync(PeerId key, CancellationToken stop)
     {
         var all = first.Directory.Members.OrderBy(static member => member.Node).ToList();
@@ -191,7 +200,7 @@ internal sealed class AccessAssessor(
         var ending = certificates.Values.Where(one => Ends(one.Peer, one) && one.End >= now && one.Peer != key).ToList();
         var excluded = ending.Select(static one => one.Peer).ToHashSet();
 
-        // A member that is down, and whose certificate no running node has seen, may have either.
+        // If a member is down and no running node has seen its certificate, it is unknown which key signed that certificate.
         var doubted = all.FindAll(member => !certificates.ContainsKey(member.Peer) && admission.NeedsCertificate(member.Peer));
         var unseen = "clients that no running node has seen since its start are not listed; 'ww auth list' with the old key has them all";
         var change = new AccessChange(

@@ -7,7 +7,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Control.Changes;
 
-/// <summary>The pinned blobs of which a node has the last copy, and those of excluded accounts.</summary>
+/// <summary>
+/// Finds the pinned blobs that a change affects: blobs whose last copy is on a leaving node, and blobs whose owner loses access.
+/// </summary>
 /// <param name="pins">Returns the keys of the pins, read linearizably or not.</param>
 /// <param name="blobs">Copies blobs.</param>
 /// <param name="holdings">Asks the nodes what they hold.</param>
@@ -102,9 +104,9 @@ internal sealed class BlobDependents(Func<bool, ReservedKeys> pins, BlobService 
         return new(all, own is not null, others.All(static other => other is not null), others.Any(static other => other is not null));
     }
 
-    /// <param name="Pins">The blobs that the node has or may have, and no other one that stays.</param>
+    /// <param name="Pins">The blobs that the node has or may have, and that no remaining node is known to have.</param>
     /// <param name="IsHeld">Whether the node itself has answered.</param>
-    /// <param name="IsComplete">Whether all other running nodes have.</param>
-    /// <param name="HasOtherNodes">Whether one of them has.</param>
+    /// <param name="IsComplete">Whether all other running nodes have answered.</param>
+    /// <param name="HasOtherNodes">Whether at least one other node has answered.</param>
     private sealed record LastCopies(List<Pin> Pins, bool IsHeld, bool IsComplete, bool HasOtherNodes);
 }

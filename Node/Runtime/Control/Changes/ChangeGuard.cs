@@ -60,7 +60,7 @@ internal sealed class ChangeGuard(
         await revocations.AddAsync(statement, stop).ConfigureAwait(false);
     }
 
-    /// <summary>Takes the next step of an order.</summary>
+    /// <summary>Runs the next step of an operator's request to change the members, such as a removal or a drain.</summary>
     /// <param name="order">The order.</param>
     /// <param name="askLeader">Takes the step that changes the members.</param>
     /// <param name="stop">Cancels the call.</param>
@@ -90,7 +90,10 @@ internal sealed class ChangeGuard(
         }
     }
 
-    /// <summary>The leader guards the majority itself, and the order is not done before the replicas have moved.</summary>
+    /// <summary>
+    /// Refuses a removal that would lose something, such as the last copy of a blob; otherwise returns null. Raft groups need no check
+    /// here: the leader protects the majority, and a removal completes only after the replicas have moved.
+    /// </summary>
     private async Task<Verdict?> RefuseRemovalAsync(NodeId member, CancellationToken stop)
     {
         using var limit = stop.WithTimeout(2 * GroupPeers.Patience, time);
@@ -99,7 +102,7 @@ internal sealed class ChangeGuard(
             var assessment = new Assessment(await members.AskDependentsAsync(member, LossKind.Removal, limit.Token).ConfigureAwait(false));
             if (assessment.IsDangerous && first.Directory.Find(member) is { } known)
             {
-                // A node that has just joined may only lack the copies of blobs that the next round would give it.
+                // Copy the blobs now and assess again: a node that has just joined may not have received its copies yet.
                 await blobs.DrainAsync(known.Peer, limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 assessment = new(await members.AskDependentsAsync(member, LossKind.Removal, stop).ConfigureAwait(false));
             }

@@ -7,8 +7,8 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Control.Changes;
 
-/// <summary>The crawls of excluded accounts. Their state is replicated, so they depend on no node.</summary>
-/// <param name="keys">The keys of crawls, which a node without their module has too.</param>
+/// <summary>Finds the crawls whose owners lose access through a change. Their state is replicated, so they depend on no node.</summary>
+/// <param name="keys">The internal keys that store crawls. A node has them even without the crawling module.</param>
 internal sealed class CrawlDependents(ReservedKeys keys) : IDependents
 {
     public Task<IEnumerable<Effect>> AssessAsync(NodeLoss loss, CancellationToken stop) => Task.FromResult<IEnumerable<Effect>>([]);

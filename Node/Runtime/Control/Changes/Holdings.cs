@@ -9,7 +9,9 @@ namespace Wetware.Host.Control.Changes;
 /// <param name="Certificates">Its own certificate, and those that peers have shown to it.</param>
 internal sealed record Holdings(IReadOnlyCollection<Cid> Blobs, IReadOnlyList<ReadOnlyMemory<byte>> Certificates)
 {
-    /// <summary>The certificates that are sent: some megabytes. An assessment lists far fewer clients anyway.</summary>
+    /// <summary>
+    /// The maximum number of certificates that are sent, a few megabytes in all. An assessment lists far fewer clients anyway.
+    /// </summary>
     public const int CertificatesMax = 4_096;
 
     public static Holdings Read(MemberAdmin.HoldingsResults.Reader wire)

@@ -18,7 +18,8 @@ internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IR
     public async Task<StopCheck> CheckStopAsync(NodeId member, bool namesDependents, CancellationToken stop)
     {
         var survey = await SurveyAsync(member, stop).ConfigureAwait(false);
-        // A node that restarts brings its folders back. To refuse that stop would block every rollout.
+        // Assess the stop as a removal only if the node leaves for good. A restarting node keeps its data, and refusing its stop would
+        // block every rollout.
         var leaves = survey.Find(member) is { LeavesOnStop: true } || first.Directory.Find(member) is { IsDrained: true };
         var effects = await AskDependentsAsync(member, leaves ? LossKind.Removal : LossKind.Stop, isLinear: false, stop)
             .ConfigureAwait(false);
@@ -43,8 +44,9 @@ internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IR
     }
 
     /// <summary>
-    /// A replaced voter that runs returns as a learner, with all that it has. One that is down can return too, so a replacement destroys
-    /// nothing, and needs no confirmation. What is only on that node stays unavailable.
+    /// Assesses the transfer of a voter's vote to another member. This destroys nothing, so it needs no confirmation: a running voter
+    /// becomes a learner and keeps its data, and one that is down can return later. Until then, data that is only on that node is
+    /// unavailable.
     /// </summary>
     /// <exception cref="WetwareException">There is no such member.</exception>
     public async Task<Assessment> AssessReplacementAsync(NodeId voter, NodeId with, CancellationToken stop)
@@ -59,7 +61,7 @@ internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IR
         ]);
     }
 
-    /// <summary>The effects on all but the groups.</summary>
+    /// <summary>The effects on everything except the Raft groups, such as programs and blobs.</summary>
     public Task<List<Effect>> AskDependentsAsync(NodeId member, LossKind kind, CancellationToken stop) =>
         AskDependentsAsync(member, kind, isLinear: first.Status.Leader != NodeId.None, stop);
 
@@ -71,7 +73,8 @@ internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IR
 
     private async Task<List<Effect>> AskDependentsAsync(NodeId member, LossKind kind, bool isLinear, CancellationToken stop)
     {
-        // A node that has returned with a new disk is another member. What it has now does not depend on its former number.
+        // A node that has returned with an empty disk has the same peer id, but a new member id. Losing the old id does not affect its
+        // data.
         var peer = first.Directory.Find(member)?.Peer ?? PeerId.None;
         if (peer.IsNone || first.Directory.Members.Any(other => other.Peer == peer && other.Node != member))
         {

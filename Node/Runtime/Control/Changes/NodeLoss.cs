@@ -18,7 +18,9 @@ internal enum LossKind
 /// <summary>A node that is to go away.</summary>
 /// <param name="Peer">The node.</param>
 /// <param name="Kind">How it goes.</param>
-/// <param name="IsLinear">Whether reads ask the leader. Without one, an operator still needs an answer.</param>
+/// <param name="IsLinear">
+/// Whether reads are linearizable. False if there is no leader, because an operator still needs an answer then.
+/// </param>
 internal sealed record NodeLoss(PeerId Peer, LossKind Kind, bool IsLinear)
 {
     public string Name => NodeName.Of(Peer);

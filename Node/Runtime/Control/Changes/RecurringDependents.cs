@@ -7,7 +7,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Control.Changes;
 
-/// <summary>The recurring publishes whose owners lose the right to publish. The leader publishes them, so they continue.</summary>
+/// <summary>
+/// Finds the recurring publishes whose owners lose the right to publish. The loss of a node affects none, because the leader runs them.
+/// </summary>
 internal sealed class RecurringDependents(RecurringStore store) : IDependents
 {
     public Task<IEnumerable<Effect>> AssessAsync(NodeLoss loss, CancellationToken stop) => Task.FromResult<IEnumerable<Effect>>([]);

@@ -3,10 +3,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Control.Changes;
 
-/// <summary>The line with which a dangerous change is refused.</summary>
+/// <summary>Builds the error message with which a dangerous change is refused.</summary>
 internal static class Refusal
 {
-    /// <summary>The critical effects that it names. A dry run lists the others.</summary>
+    /// <summary>The maximum number of critical effects in the message. A dry run lists the others.</summary>
     private const int NamedMax = 5;
 
     /// <param name="assessment">The effects, of which one is critical.</param>

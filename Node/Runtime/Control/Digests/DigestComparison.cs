@@ -4,7 +4,7 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Control.Digests;
 
-/// <summary>What another member had at an index of the log, beside what this replica had there.</summary>
+/// <summary>The digests (hashes of the replicated state) of another member and of this replica, at the same log index.</summary>
 /// <param name="Member">The other member.</param>
 /// <param name="Release">The build that it runs.</param>
 /// <param name="Theirs">Its digest.</param>

@@ -9,13 +9,19 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Digests;
 
-/// <summary>Both ends of the call with which members ask each other for digests. Safe for concurrent use.</summary>
+/// <summary>
+/// Both ends of the call with which members ask each other for digests (hashes of the replicated state at a log index). Safe for concurrent
+/// use.
+/// </summary>
 /// <param name="loop">The groups of this node.</param>
 /// <param name="peers">Calls the other members.</param>
 /// <param name="release">The build of this node.</param>
 internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release release)
 {
-    /// <summary>Compares replicas with those of a member. The result lacks those that are too far apart, or all if it does not answer.</summary>
+    /// <summary>
+    /// Compares replicas with those of a member. The result omits groups for which the two have no digest at a common index. It is empty if
+    /// the member does not answer.
+    /// </summary>
     /// <param name="member">The other member.</param>
     /// <param name="asked">For each group, an index that this node has applied.</param>
     /// <param name="stop">Ends the call.</param>
@@ -78,7 +84,7 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
             );
             using var answer = request.Send(limit);
             var results = await answer.ConfigureAwait(false);
-            // A host that has lost its disk answers as another member.
+            // A host that has lost its disk answers under a new member id. Ignore its digests.
             return (Release.Read(results.Release), results.Node == member.Value ? Read(results.Known) : []);
         }
         catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)

@@ -8,8 +8,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Control.Digests;
 
 /// <summary>
-/// Compares this node's replicas with those of the other members, once a second. A leader asks all members of its group, the others ask
-/// the voters. A group whose replicas have agreed at its last entry costs no further call.
+/// Compares the digests (state hashes) of this node's replicas with those of the other members, once a second. A leader asks all members of
+/// its group, the others ask the voters. A group whose replicas have agreed at its last entry costs no further call.
 /// </summary>
 /// <param name="loop">The groups of this node.</param>
 /// <param name="exchange">Asks the other members.</param>
@@ -19,10 +19,15 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Rounds before a node restarts again whose log could not be replaced at its start.</summary>
+    /// <summary>
+    /// If the log could not be replaced when the node started, the node waits this many rounds before it restarts to try again.
+    /// </summary>
     private const int RetryRounds = 60;
 
-    /// <summary>Rounds for which a mismatch counts while its member does not answer. It has not gone away, but the member may have.</summary>
+    /// <summary>
+    /// For how many rounds a mismatch is remembered while its member does not answer. It is then dropped, as the member may be gone for
+    /// good.
+    /// </summary>
     private const int MismatchRounds = 30;
 
     private readonly Dictionary<RaftGroup, Replica> _replicas = [];
@@ -232,7 +237,9 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
             }
         }
 
-        /// <summary>Forgets those that are no members, and mismatches that are older than a round.</summary>
+        /// <summary>
+        /// Drops the results of nodes that are no longer members, and mismatches that were last seen before <c>round</c>.
+        /// </summary>
         public void Forget(IEnumerable<NodeId> members, long round)
         {
             foreach (var (member, (result, at)) in _latest)
@@ -260,7 +267,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
             return _idle.Rounds == 1;
         }
 
-        /// <summary>The highest index at which a member has differed in a round, if the members have answered for several; else zero.</summary>
+        /// <summary>If members answered for different indexes in this round, the highest index with a mismatch. Otherwise zero.</summary>
         public LogIndex LatestMismatch(long round)
         {
             var answers = _latest.Values.Where(one => one.Round == round).Select(static one => one.Result).ToArray();

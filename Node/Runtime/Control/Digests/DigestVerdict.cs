@@ -3,7 +3,7 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Control.Digests;
 
-/// <summary>What a replica concludes from the digests of the other members.</summary>
+/// <summary>What a replica concludes from the digests (state hashes) of the other members.</summary>
 /// <param name="State">Where the replica stands.</param>
 /// <param name="Finding">What differs, and what follows from it; empty if nothing does.</param>
 /// <param name="IsRepairable">Whether the replica may be replaced: a majority that runs the same build has another state.</param>

@@ -5,8 +5,8 @@ using Wetware.Host.Platform.Storage;
 namespace Wetware.Host.Control.Digests;
 
 /// <summary>
-/// The file <c>log/diverged</c>, which names a group whose replica differs from the majority and may be replaced. It goes aside together
-/// with the log.
+/// The file <c>log/diverged</c>, which names a group whose replica differs from the majority and may be replaced. The file is in the log's
+/// folder, so it disappears when that folder is moved aside for the replacement.
 /// </summary>
 /// <param name="folder">The data folder.</param>
 /// <param name="logger">Learns if the file cannot be changed.</param>
@@ -17,7 +17,7 @@ internal sealed class DivergenceMarker(DataFolder folder, ILogger logger)
     /// <summary>The marked group; null if there is none.</summary>
     public GroupId? Read() => ulong.TryParse(_file.ReadText(), out var group) ? new GroupId(group) : null;
 
-    /// <summary>Marks a group, or none.</summary>
+    /// <summary>Writes the marker for a group, or deletes the marker if the group is null.</summary>
     /// <returns>Whether that has worked.</returns>
     public bool Write(GroupId? group)
     {

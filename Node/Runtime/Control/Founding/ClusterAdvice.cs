@@ -3,14 +3,16 @@ using Wetware.Core;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// Advice for an operator about clusters that exist beside each other, and about lost voters. No advice may destroy the last copy of any
-/// data: it never asks to empty a folder, only to use a new one.
+/// Advice for an operator about separate clusters that have the same name, and about lost voters. No advice may destroy the last copy of
+/// any data: it never asks to empty a folder, only to use a new one.
 /// </summary>
 internal static class ClusterAdvice
 {
     private const string Leave = "stop it, keep its data folder, and start it again with --join and a new, empty one";
 
-    /// <summary>What to do about another cluster with the same name that does not give way.</summary>
+    /// <summary>
+    /// The advice for when another cluster has the same name. An empty cluster "gives way": its nodes restart and join the other one.
+    /// </summary>
     /// <param name="kinship">What this cluster is to the other one.</param>
     /// <param name="own">The id of this cluster.</param>
     /// <param name="other">The id of the other one.</param>

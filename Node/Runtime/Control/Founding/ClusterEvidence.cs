@@ -8,18 +8,18 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// What the announcements of other nodes prove about the cluster of this one. Each node judges only for itself: what others say about its
-/// data decides nothing.
+/// What the gossip records of other nodes show about this node's cluster: a second cluster with the same name, or voters that lost their
+/// data. Each node judges only for itself: what others say about its data decides nothing.
 /// </summary>
 /// <param name="Kinship">The relation to the most important other cluster.</param>
 /// <param name="Condition">What an operator should know and do; null if there is nothing.</param>
 internal readonly record struct ClusterEvidence(Kinship Kinship, HealthCondition? Condition)
 {
-    /// <summary>Nodes that are named in an advice. Others are counted.</summary>
+    /// <summary>The maximum number of nodes that a message lists by name. The others are only counted.</summary>
     private const int NamedMax = 3;
 
     /// <summary>Compares this node with the others.</summary>
-    /// <param name="own">From where the data of this node comes.</param>
+    /// <param name="own">The ids of the clusters from which this node's data descends.</param>
     /// <param name="status">The status of its group.</param>
     /// <param name="members">The members of its group.</param>
     /// <param name="others">The records of all other nodes.</param>

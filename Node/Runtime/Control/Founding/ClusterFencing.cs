@@ -7,8 +7,8 @@ using Wetware.Host.Platform.Storage;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// Ends the service of a node whose cluster was replaced by 'ww recover'. What clients wrote there would be lost. The node records it in
-/// its data folder, because the recovered cluster may be out of reach later.
+/// Makes a node refuse clients once 'ww recover' has replaced its cluster by a new one, because writes to the old cluster would be lost.
+/// The node records this in its data folder, because the recovered cluster may be unreachable later.
 /// </summary>
 internal sealed class ClusterFencing(RaftGroup group, DataFolder folder, ILogger logger)
 {
@@ -17,7 +17,7 @@ internal sealed class ClusterFencing(RaftGroup group, DataFolder folder, ILogger
 
     private string Cluster => Lineage.Text(group.Directory.History);
 
-    /// <summary>Continues the refusal of an earlier run, if the log is still that of the same cluster.</summary>
+    /// <summary>Resumes refusing clients after a restart, if the file says so and the log still belongs to the replaced cluster.</summary>
     public void Resume()
     {
         Invariant.Check(!_isBegun);
@@ -27,7 +27,9 @@ internal sealed class ClusterFencing(RaftGroup group, DataFolder folder, ILogger
         }
     }
 
-    /// <summary>Called while a node of the recovered cluster is known.</summary>
+    /// <summary>
+    /// Starts refusing clients, and records that in the file. Called repeatedly while gossip shows a node of the recovered cluster.
+    /// </summary>
     public void Begin(string advice)
     {
         Invariant.Check(advice.Length > 0 && group.Directory.History != 0);

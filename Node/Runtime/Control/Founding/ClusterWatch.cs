@@ -12,8 +12,8 @@ namespace Wetware.Host.Control.Founding;
 
 /// <summary>
 /// Announces from which cluster the data of this node comes, and compares it with the announcements of the others. So nodes notice within
-/// seconds when there is a second cluster with their name. A cluster that has no data gives way by itself. Otherwise, the node tells an
-/// operator what to do.
+/// seconds when there is a second cluster with their name. If this node's cluster has no data, the node may abandon it and restart to join
+/// the other one. Otherwise, the node tells an operator what to do.
 /// </summary>
 /// <param name="consensus">The consensus of this node. It receives the advice.</param>
 /// <param name="table">The announcements.</param>
@@ -143,12 +143,14 @@ internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, D
         }
         catch (WetwareException)
         {
-            // The loop has ended. The node stops, and starts again.
+            // The Raft loop has ended, so the node will restart.
             return true;
         }
     }
 
-    /// <summary>Logs an advice once a minute, and at once if it is of another kind. Followers leave that to their leader.</summary>
+    /// <summary>
+    /// Logs the advice once a minute, and at once if its kind changes. A follower that has a leader logs nothing, because the leader does.
+    /// </summary>
     private void Tell(ClusterEvidence evidence)
     {
         if (evidence.Condition is null || (!_group.Status.IsLeader && _group.Status.Leader != NodeId.None))

@@ -9,14 +9,14 @@ using Wetware.Host.Platform.Net;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// Looks for nodes where former voters were. Such a host may start again without knowing its cluster, because it lost its disk. Members
-/// already connect to the present voters all the time. The leader does the same with the former ones; without a leader, all voters do. The
-/// pool limits the rate.
+/// Dials the addresses of former voters. A host there may have lost its disk, and start again without knowing its cluster. The leader dials
+/// them, or all voters if there is no leader. Current voters need no such search, because members connect to them all the time. The
+/// connection pool limits the rate.
 /// </summary>
 /// <param name="group">The group, which remembers a few former voters.</param>
 /// <param name="table">The known nodes.</param>
 /// <param name="pool">The connections to other nodes. It reports when another node answers than the expected one.</param>
-/// <param name="pulse">Wakes it.</param>
+/// <param name="pulse">The shared timer that starts each round.</param>
 /// <param name="introduce">Receives the address of a former voter that answers, but is not known.</param>
 internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool pool, Pulse pulse, Action<Multiaddr> introduce)
 {

@@ -5,8 +5,8 @@ using Wetware.Host.Consensus;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// Founds a cluster on a node with an empty data folder. But the node may have lost its disk, and its cluster may still exist. Then the
-/// members of that cluster look for it at its address (see <see cref="FormerVoters"/>). So the node first listens for them.
+/// Founds (bootstraps) a new cluster on a node with an empty data folder. But the node may have lost its disk, and its cluster may still
+/// exist. Then the members of that cluster look for it at its address (see <see cref="FormerVoters"/>). So the node first listens for them.
 /// </summary>
 /// <param name="consensus">The consensus of this node, which is not a member yet.</param>
 /// <param name="watch">Knows whether there is a cluster.</param>

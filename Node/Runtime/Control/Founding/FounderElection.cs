@@ -21,7 +21,9 @@ internal sealed class FounderElection(PeerId self, int expected, Func<ulong> new
     /// <summary>The addresses whose last answer was that there is a cluster.</summary>
     private readonly HashSet<Multiaddr> _members = [];
 
-    /// <summary>The address of the other node that has the vote. Invariant: null exactly if the vote is the own ballot, or none.</summary>
+    /// <summary>
+    /// The address of the candidate that this node votes for. Invariant: null exactly if this node votes for itself or for nobody.
+    /// </summary>
     private Multiaddr? _candidate;
 
     /// <summary>The ballot of this node while it is a candidate; otherwise zero.</summary>

@@ -48,7 +48,8 @@ internal sealed record FoundingSurvey(
             failed.Select(static reply => reply.Failure!).FirstOrDefault(static failure => !IsAbsence(failure))?.Message
         );
 
-        // A host can have an address of each family, and listen on one.
+        // Counts the silent nodes behind one name. A host can have an IPv4 and an IPv6 address but listen on only one, so the address
+        // family with the fewest failures counts.
         int CountSilent(Multiaddr[] addresses) =>
             addresses
                 .GroupBy(static address => Endpoints.ToEndPoint(address)?.AddressFamily)
@@ -59,13 +60,15 @@ internal sealed record FoundingSurvey(
 
     private static bool IsAbsence(Exception failure) => failure is UnansweredException || failure.InnerException is SocketException;
 
-    /// <summary>A multiaddr has no scope of an IPv6 address.</summary>
+    /// <summary>Converts an IP address to a multiaddr. It drops the IPv6 scope id, which a multiaddr cannot hold.</summary>
     private static Multiaddr AddressOf(IPAddress ip, int port) =>
         Multiaddr.Parse(
             $"/{(ip.AddressFamily == AddressFamily.InterNetworkV6 ? "ip6" : "ip4")}/{new IPAddress(ip.GetAddressBytes())}/tcp/{port}"
         );
 
-    /// <summary>An address with a peer id means one node, whichever of the name's addresses it has.</summary>
+    /// <summary>
+    /// Resolves a DNS name to all its addresses. An entry with a peer id stays unresolved, because it stands for a single node.
+    /// </summary>
     private static async Task<Multiaddr[]> ResolveAsync(Multiaddr entry, NodeNetwork network, CancellationToken limit)
     {
         if (Endpoints.ToEndPoint(entry) is not DnsEndPoint name || !entry.Peer.IsNone)

@@ -8,15 +8,19 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Control.Founding;
 
-/// <summary>The beginning of a group on this node, and its end if it never gets any data. Its methods must be called on the loop.</summary>
+/// <summary>
+/// Bootstraps a Raft group on this node, or abandons the group while it has no data. Its methods must be called on the Raft loop.
+/// </summary>
 /// <param name="id">The group.</param>
 /// <param name="node">Its consensus.</param>
 /// <param name="machine">Its state, which is still empty.</param>
 /// <param name="log">Its log.</param>
-/// <param name="level">The cluster level of a new group.</param>
+/// <param name="level">The cluster level (version of the replicated behaviour and data format) of a new group.</param>
 internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState machine, ILogWriter log, int level)
 {
-    /// <summary>The digest of <see cref="ReplicatedQueues.Blank"/> at each cluster level, from the first. Part of the level's format.</summary>
+    /// <summary>
+    /// The digest (state hash) of <see cref="ReplicatedQueues.Blank"/> at each cluster level, from the first. Part of the level's format.
+    /// </summary>
     public static ReadOnlySpan<ulong> BlankDigests =>
         [
             0xc5daf82c7dfe672a,
@@ -34,7 +38,7 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState m
 
     /// <summary>Makes this node the only voter of a new group, unless it has joined one in the meantime.</summary>
     /// <param name="self">This node.</param>
-    /// <param name="then">Receives whether this has worked. Called on the loop.</param>
+    /// <param name="then">Receives whether this has worked. Called on the Raft loop.</param>
     public void Found(MemberInfo self, Action<bool> then)
     {
         Invariant.Check(IsBlank(machine.Digest));
@@ -61,8 +65,9 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState m
     }
 
     /// <summary>
-    /// Ends the group on this node, and with it the loop, if it has no data. No write can be lost: a majority has it before it is
-    /// acknowledged, and a node that has it does not give way.
+    /// Abandons this node's empty cluster, so that the node can restart and join another one. Stops the Raft loop by throwing, but only if
+    /// the state is blank and all log entries are applied. No acknowledged write is lost: a majority stores each one, and those nodes fail
+    /// this test.
     /// </summary>
     /// <returns>False if the group continues.</returns>
     /// <exception cref="GaveWayException">The group has ended on this node.</exception>

@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Control.Founding;
 
-/// <summary>The metrics of clusters beside each other.</summary>
+/// <summary>The metrics about other clusters that have the same name.</summary>
 internal static class Metrics
 {
     public static Counter<long> OtherClusters { get; } =

@@ -7,7 +7,10 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Control.Groups;
 
-/// <summary>Knows the troubles of other members, by a survey each second while a <see cref="ClusterAlert"/> lasts. Safe for concurrent use.</summary>
+/// <summary>
+/// Collects the health conditions of other members, by asking all of them once a second while a <see cref="ClusterAlert"/> lasts. Safe for
+/// concurrent use.
+/// </summary>
 internal sealed class ClusterMonitor : IAsyncDisposable
 {
     private readonly RaftGroup _first;
@@ -30,12 +33,14 @@ internal sealed class ClusterMonitor : IAsyncDisposable
         }
     }
 
-    /// <summary>Called after each round with the members for lack of which groups have no majority.</summary>
+    /// <summary>Raised after each round with the unresponsive members of the groups that have lost their majority.</summary>
     public event Action<NodeId[]>? Missing;
 
     public IEnumerable<HealthCondition> Conditions => _first.Alert.IsRaised ? _conditions : [];
 
-    /// <summary>What a member of a group has no more memory for. Until a survey has found that member, an alarm counts for all groups.</summary>
+    /// <summary>
+    /// The memory alarms that apply to a group. Until a survey shows which member raised an alarm, the alarm applies to all groups.
+    /// </summary>
     public MemoryAlarms AlarmsOf(GroupId group) =>
         _first.Alarms is not MemoryAlarms.None and var alarms && !_spared.Contains(group) ? alarms : MemoryAlarms.None;
 

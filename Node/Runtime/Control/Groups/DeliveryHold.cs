@@ -12,12 +12,15 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Control.Groups;
 
 /// <summary>
-/// Stops the deliveries between groups, and new entries of the directory. Meanwhile, copies of the groups fit together whenever each is
-/// taken: every message is in its outbox, or behind the cursor of its queue. Clients continue. The hold expires if its node is lost.
+/// Pauses, for a backup, the delivery of messages between Raft groups and the addition of groups. The copies of the groups are then
+/// consistent whenever each is taken: a message is either still in its outbox (the sending group's internal queue), or already recorded as
+/// delivered in the target group. Clients are not paused. The hold expires if its node fails.
 /// </summary>
 internal sealed class DeliveryHold : IAsyncDisposable
 {
-    /// <summary>Shorter than the timeout of a client, which may wait for the hold of a lost node.</summary>
+    /// <summary>
+    /// How long a hold lasts without a renewal. It is shorter than the timeout of a client, which may wait for the hold of a failed node.
+    /// </summary>
     private static readonly TimeSpan s_life = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 

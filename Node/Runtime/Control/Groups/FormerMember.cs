@@ -5,13 +5,16 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Control.Groups;
 
-/// <summary>A member that gets no changes of the directory asks which replicas it can delete. One call at a time.</summary>
+/// <summary>
+/// Lets a node that no longer receives the placement of groups, such as a removed member, ask which replicas it can delete. One call at a
+/// time.
+/// </summary>
 internal sealed class FormerMember(RaftGroup first, GroupPeers peers)
 {
     private int _cursor;
 
-    /// <summary>Asks the next member.</summary>
-    /// <returns>The groups that do not count on this node; none if there is no answer.</returns>
+    /// <summary>Asks the next member of group 1, in rotation, where the groups are placed.</summary>
+    /// <returns>The groups that do not list this node as a wanted, leaving or spare replica; empty if there is no answer.</returns>
     public async Task<List<GroupPlace>> FindLeftAsync(CancellationToken stop)
     {
         var others = first.Status.Voters.AddRange(first.Status.Learners).Remove(peers.Self);

@@ -11,10 +11,15 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Control.Groups;
 
-/// <summary>Shows the groups to operators, and writes their orders into the directory. Safe for concurrent use.</summary>
+/// <summary>
+/// Lists the Raft groups for operators, and writes their requests into the directory: the placement of all groups, which group 1 (the first
+/// group) stores. Safe for concurrent use.
+/// </summary>
 internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, GroupSites sites, QueueDirectory homes, GroupRouter groups)
 {
-    /// <summary>Attempts to change the directory while others change it. They take longer than a backup needs to open.</summary>
+    /// <summary>
+    /// The maximum number of attempts to change the directory during conflicts. Together they take longer than opening a backup does.
+    /// </summary>
     private const int AttemptsMax = 300;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
@@ -40,7 +45,8 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
             var voters = (leader ?? replicas[id].MaxBy(static replica => replica.Applied))?.Voters ?? wanted;
             // Judge voters by their replicas: a running node may have lost its replica, or have a diverged one.
             var sound = replicas[id].Where(replica => leader is null || replica.IsReady).Select(static replica => replica.Node).ToHashSet();
-            // Count the running voters too: a quiescent leader does not notice that it has lost its majority.
+            // Count the running voters too: a quiescent leader (idle, and sending no heartbeats) does not notice that it has lost its
+            // majority.
             var isLed = leader is not null && voters.Count(up.Contains) > voters.Length / 2;
             return new GroupInfo
             {
@@ -56,7 +62,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         }
     }
 
-    /// <summary>Adds groups until there are some.</summary>
+    /// <summary>Adds groups until the cluster has <c>count</c> of them.</summary>
     /// <exception cref="WetwareException">The numbers are invalid, or the first group has no quorum.</exception>
     public Task GrowAsync(uint count, int replicas, CancellationToken stop)
     {
@@ -86,7 +92,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
 
     /// <summary>Adds a group, and orders that queues of another one move there. Repeating the order has no effect.</summary>
     /// <returns>The names of these queues.</returns>
-    /// <exception cref="WetwareException">The groups or the queues do not suit, or a group has no quorum.</exception>
+    /// <exception cref="WetwareException">The groups or the queues cannot be used for this split, or a group has no quorum.</exception>
     public async Task<string[]> SplitAsync(GroupId source, GroupId target, string[] names, int replicas, bool isDry, CancellationToken stop)
     {
         if (source.Value == 0 || source.Value >= target.Value)
@@ -108,7 +114,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
             return [.. all.IntersectBy(running.Queues, static queue => queue.Id.Value).Select(static queue => queue.Name)];
         }
 
-        // Move only queues that are in the directory. One that has lost the race for its name is not.
+        // Move only queues that are in the directory. A queue is not in it if a concurrent creation in another group won its name.
         var placed = (await homes.ListAsync().ConfigureAwait(false)).Select(static queue => queue.Id).ToHashSet();
         var moving = SplitPlan.Choose(
             all.Where(queue => source == GroupInfo.First || placed.Contains(queue.Id with { Group = source })),
@@ -156,8 +162,8 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         );
     }
 
-    /// <summary>Pins a group to members, or with none lets the cluster place it.</summary>
-    /// <exception cref="WetwareException">The group or the members do not suit, or the first group has no quorum.</exception>
+    /// <summary>Pins a group to the given members. An empty list unpins it, so that the cluster chooses the members.</summary>
+    /// <exception cref="WetwareException">The group or the members are invalid, or the first group has no quorum.</exception>
     public Task MoveAsync(GroupId group, ImmutableArray<NodeId> wanted, CancellationToken stop)
     {
         Require(group != GroupInfo.First, "all members have group 1; 'ww member' changes its voters and its leader");

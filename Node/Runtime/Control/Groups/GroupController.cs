@@ -12,8 +12,9 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Control.Groups;
 
 /// <summary>
-/// Compares the groups with the directory and the members, on the leader of the first group. It plans moves, asks the leaders of groups
-/// for their steps, and records their ends. All that it knows is in the directory, so the next leader continues. One round at a time.
+/// Moves Raft groups to their planned members. Runs on the leader of the first group (group 1), which stores the directory: the placement
+/// of all other groups. It plans moves, asks each group's leader for the next membership change, and records completed moves. All its state
+/// is in the directory, so the next leader can continue. One round at a time.
 /// </summary>
 /// <param name="loop">The groups of this node.</param>
 /// <param name="first">The first group.</param>
@@ -37,8 +38,13 @@ internal sealed class GroupController(
     private bool _hasWaited;
     private long _progressAt = loop.Time.GetTimestamp();
 
-    /// <summary>Takes a step with this node's replica. The read proves that it leads, and wakes it if it does not.</summary>
-    /// <returns>The index at which the wanted voters and the spares are the only members. Otherwise, zero and the reason.</returns>
+    /// <summary>
+    /// Makes the next membership change through this node's replica. A linearizable read comes first: it confirms a leader, and wakes an
+    /// idle follower.
+    /// </summary>
+    /// <returns>
+    /// The index at which the wanted voters and the spares (standby learners) are the only members. Otherwise, zero and the reason.
+    /// </returns>
     /// <exception cref="WetwareException">The node has no replica, or the group no leader.</exception>
     public static async Task<(LogIndex Index, string Note)> SteerAsync(
         RaftLoop loop,
@@ -53,7 +59,7 @@ internal sealed class GroupController(
             .ConfigureAwait(false);
     }
 
-    /// <returns>Whether groups are on their way, so that the next round should follow soon.</returns>
+    /// <returns>Whether some group has not reached its planned members or leader, so that the next round should follow soon.</returns>
     public async Task<bool> RunRoundAsync(CancellationToken stop)
     {
         var survey = await surveyor.TakeAsync(isLinear: true, stop).ConfigureAwait(false);
@@ -97,7 +103,8 @@ internal sealed class GroupController(
     private async Task<(LogIndex Index, string Note)> StepAsync(GroupPlace place, IEnumerable<GroupStatus> replicas, CancellationToken stop)
     {
         var leader = GroupPeers.LeaderAmong(replicas);
-        // If no leader answers, use a follower that still knows one, as a quiescent follower does. The step wakes it.
+        // If no leader answers, use a follower that still names one, as the follower of an idle group does. The request wakes that
+        // follower.
         if ((leader ?? replicas.FirstOrDefault(static replica => replica.Leader != NodeId.None)) is not { Node: var node })
         {
             return (LogIndex.Zero, "it has no leader; see 'ww group ls'");

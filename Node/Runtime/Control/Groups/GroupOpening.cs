@@ -10,14 +10,15 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Control.Groups;
 
-/// <summary>Prepares a new or recovered group, through one member, while clients cannot reach it. Each step can be repeated.</summary>
+/// <summary>Prepares a new or recovered Raft group, through one member, before clients can reach it. Each step is idempotent.</summary>
 internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId member) : IGroupRouter
 {
     public async Task RunAsync(int level, CancellationToken stop)
     {
         if (level >= FeatureLevel.StoredLevel)
         {
-            // A group is founded at level 1, whose commands have other results.
+            // A group starts at cluster level 1 (the oldest replicated behaviour), where commands have other results. Raise the level
+            // first.
             await this.ExecuteAsync(QueueCommand.RaiseLevel(level).In(place.Id), stop).ConfigureAwait(false);
         }
 
@@ -43,7 +44,10 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
     public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken) =>
         groups.SendToAsync(member, request with { Group = place.Id }, cancellationToken);
 
-    /// <summary>Frees the names of the lost queues, and deletes the queues whose deletion or move is lost.</summary>
+    /// <summary>
+    /// After a recovery, reconciles the group with group 1's directory of queues. Frees the names of queues that the group has lost, and
+    /// deletes queues whose deletion or move the group has lost.
+    /// </summary>
     private async Task MatchDirectoryAsync(CancellationToken stop)
     {
         var homes = (await groups.ListAsync(GroupInfo.First, QueueLimits.HomeKeys.ToArray(), stop).ConfigureAwait(false))

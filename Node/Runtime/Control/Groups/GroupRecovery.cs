@@ -13,13 +13,14 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Control.Groups;
 
 /// <summary>
-/// Orders that a placement group without a majority continues in a new <see cref="GroupEpoch"/>. One entry of the directory decides that;
-/// its founder and the <see cref="GroupController"/> do the rest. Safe for concurrent use.
+/// Orders the recovery of a placement group (a Raft group other than group 1) that has lost its majority. The group restarts from one
+/// member, in a new <see cref="GroupEpoch"/>. This class only writes the group's entry in the placement directory; that member and the
+/// <see cref="GroupController"/> do the rest. Safe for concurrent use.
 /// </summary>
 /// <param name="directory">The places of the groups.</param>
 /// <param name="surveyor">Finds the remaining replicas.</param>
 /// <param name="groups">Reaches the groups.</param>
-/// <param name="restartMachine">Returns the operations that make the machine of a group begin again, if it has one.</param>
+/// <param name="restartMachine">Returns the operations that restart the application's state machine in a group, if it has one.</param>
 internal sealed class GroupRecovery(
     GroupDirectory directory,
     GroupSurveyor surveyor,

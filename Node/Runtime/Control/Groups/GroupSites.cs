@@ -8,7 +8,7 @@ namespace Wetware.Host.Control.Groups;
 
 /// <summary>Describes the members of the cluster for the planner. Safe for concurrent use.</summary>
 /// <param name="members">Their identities.</param>
-/// <param name="describe">Returns their state. Only the leader of the first group knows for how long they have been silent.</param>
+/// <param name="describe">Returns their state. Only the leader of group 1 knows for how long they have been silent.</param>
 /// <param name="deadAfter">The silence after which other nodes take the replicas of a member.</param>
 internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyList<MemberStatus>>> describe, TimeSpan deadAfter)
 {

@@ -6,12 +6,14 @@ using Wetware.Host.Services;
 
 namespace Wetware.Host.Control.Groups;
 
-/// <summary>Reads the directory, and asks all members about their replicas. Safe for concurrent use.</summary>
-/// <param name="first">The first group.</param>
+/// <summary>
+/// Reads the planned placement of all Raft groups (the directory), and asks all members about their replicas. Safe for concurrent use.
+/// </summary>
+/// <param name="first">Group 1, which every member replicates.</param>
 /// <param name="directory">The places of the other groups.</param>
 /// <param name="peers">The other members.</param>
-/// <param name="sites">Describes the members as places.</param>
-/// <param name="eligible">Returns the members that can have a replica, for the groups that cannot be on any.</param>
+/// <param name="sites">Describes the members for the planner.</param>
+/// <param name="eligible">Returns the eligible members of each group that is restricted to some members.</param>
 internal sealed class GroupSurveyor(
     RaftGroup first,
     GroupDirectory directory,
@@ -20,7 +22,9 @@ internal sealed class GroupSurveyor(
     Func<Task<Dictionary<GroupId, IReadOnlySet<NodeId>>>> eligible
 )
 {
-    /// <summary>The places, with the hosts of machines. Only a linearizable read needs a quorum.</summary>
+    /// <summary>
+    /// The placement of each group, with the members that can run its state machine. Only a linearizable read needs a quorum.
+    /// </summary>
     public async Task<List<GroupPlace>> ReadPlacesAsync(bool isLinear)
     {
         var places = await directory.ReadAsync(isLinear).ConfigureAwait(false);

@@ -7,16 +7,17 @@ using Wetware.Protocol;
 namespace Wetware.Host.Control.Groups;
 
 /// <summary>
-/// The part of a stopping node in the handover of its votes. It announces its stop, and stays until the leaders have acted on that.
+/// Hands the Raft votes of a stopping node over to other members. The node announces its stop, and keeps running until the leaders have
+/// moved its votes.
 /// </summary>
 /// <param name="loop">The groups of this node.</param>
-/// <param name="first">The first group.</param>
+/// <param name="first">Group 1, which every member replicates.</param>
 /// <param name="surveyor">Finds out how far the handover is.</param>
 /// <param name="leaves">Whether the node leaves for good.</param>
 /// <param name="logger">Learns what is at risk.</param>
 internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor surveyor, bool leaves, ILogger logger)
 {
-    /// <summary>Groups that a warning names.</summary>
+    /// <summary>The maximum number of groups that a warning lists.</summary>
     private const int NamedMax = 10;
 
     /// <summary>
@@ -29,7 +30,10 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
 
     private volatile bool _wasReady;
 
-    /// <summary>If all members vote in all its groups, none could take over.</summary>
+    /// <summary>
+    /// Whether a vote of this node may move: the node leaves for good, or one of its groups is changing voters or has a member of the
+    /// cluster that is not a voter.
+    /// </summary>
     private bool MayMove =>
         leaves || loop.Status.Any(group => group.IsJoint || first.Directory.Members.Any(member => !group.Voters.Contains(member.Node)));
 

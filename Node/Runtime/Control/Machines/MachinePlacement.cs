@@ -17,16 +17,16 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Control.Machines;
 
 /// <summary>
-/// Enters this node's machines in the directory. On the leader of the first group, it also gives each new machine a group, switches
-/// versions, and completes the changes of operators. All that it knows is in the directory, so the next leader continues.
-/// One round at a time.
+/// Registers this node's application state machines in the replicated directory. On the leader of the first group (group 1), it also
+/// assigns each new machine a Raft group, switches versions, and completes the changes that operators request. All its state is in the
+/// directory, so the next leader can continue. One round at a time.
 /// </summary>
 /// <param name="registered">The machines of this node.</param>
 /// <param name="first">The first group.</param>
 /// <param name="machines">The directory of machines, read linearizably.</param>
 /// <param name="groups">The directory of groups.</param>
 /// <param name="router">Reaches the groups.</param>
-/// <param name="sites">Describes the members as places.</param>
+/// <param name="sites">Describes the members for the planner.</param>
 /// <param name="versions">Decides about new versions.</param>
 internal sealed class MachinePlacement(
     IReadOnlyList<MachineRegistration> registered,
@@ -120,7 +120,7 @@ internal sealed class MachinePlacement(
         await groups.WriteAsync([place], machines.Put(new(name, id, version, Switched: 0, Revision: 0)), stop).ConfigureAwait(false);
     }
 
-    /// <summary>Each step can be repeated.</summary>
+    /// <summary>Switches a machine's group to the version in its record. Each step is idempotent.</summary>
     private async Task SwitchAsync(MachineRecord record, CancellationToken stop)
     {
         var level = first.Status.Level >= FeatureLevel.MachineChecksums ? (uint)first.Status.Level : 0;
@@ -139,7 +139,7 @@ internal sealed class MachinePlacement(
 
     private async Task CommitAsync(GroupId group, ReadOnlyMemory<byte> entry, CancellationToken stop)
     {
-        // Raise the level first: a new group starts at level 1, where entries for a machine have no effect.
+        // Raise the cluster level first: a new group starts at level 1 (the oldest behaviour), where entries for a machine have no effect.
         await router.ExecuteAsync(QueueCommand.RaiseLevel(first.Status.Level).In(group), stop).ConfigureAwait(false);
         _ = GroupCalls.ReplyOf(group, await router.SendAsync(new(group, RequestKind.Command, entry), stop).ConfigureAwait(false));
     }

@@ -10,7 +10,7 @@ namespace Wetware.Host.Control.Members;
 /// <param name="Id">A hash of the content of a whole backup; zero for a part.</param>
 internal sealed record BackupCopy(Wire.Backup.Client Client, ulong Size, LogIndex Index = default, ulong Id = 0) : IDisposable
 {
-    /// <summary>What a whole backup lacks.</summary>
+    /// <summary>Warnings about data that is missing or damaged in the backup.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     public BackupCopy AddRef() => this with { Client = Client.AddRef() };

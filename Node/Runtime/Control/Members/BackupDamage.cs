@@ -6,15 +6,15 @@ namespace Wetware.Host.Control.Members;
 /// <summary>Names the damaged messages and values in a backup.</summary>
 internal static class BackupDamage
 {
-    /// <summary>Those of a group that get a line each.</summary>
+    /// <summary>The maximum number of damaged items of one group that get a warning each.</summary>
     private const int NamedMax = 16;
 
     /// <summary>How long the search of a group can delay a backup.</summary>
     private static readonly TimeSpan s_searchMax = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Verifies the payloads that this run has neither written nor scrubbed, and returns a warning for each damaged one. New damage
-    /// fails the checksums of the copy, but a payload that an earlier run gave up as lost passes them.
+    /// Verifies the payloads that the node has neither written nor scrubbed since it started, and returns a warning for each damaged one.
+    /// New damage fails the checksums of the copy, but a payload that was marked as lost before the last restart passes them.
     /// </summary>
     public static async Task<List<string>> FindAsync(ReplicaQueues replica)
     {
@@ -49,7 +49,7 @@ internal static class BackupDamage
         bool IsInTime() => replica.Replica.Loop.Time.GetElapsedTime(started) < s_searchMax;
     }
 
-    /// <summary>One line for each that the machine knows, and one for the number of the rest.</summary>
+    /// <summary>One warning for each known damaged message or value, up to <c>NamedMax</c>, and one with the number of the rest.</summary>
     public static List<string> WarningsOf(QueueMachine machine)
     {
         var repair = machine.Repair;

@@ -6,7 +6,10 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Members;
 
-/// <summary>A copy of a group's state that a client reads in parts. It is returned when its last reference is released.</summary>
+/// <summary>
+/// A copy of a group's state that a client reads in parts. The snapshot reader is given back to <c>Backups</c> when the last reference is
+/// released.
+/// </summary>
 internal sealed class BackupServer(Backups backups, GroupId group, SnapshotReader reader) : Wire.Backup.IServer, IDisposable
 {
     // The reader has one buffer.

@@ -29,7 +29,10 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     /// <summary>The copies of this node's replicas.</summary>
     public ReplicaCopies Own { get; } = new(backups, queues);
 
-    /// <summary>Opens a new backup, or with an id, that one again. A partial one leaves out the groups that do not answer.</summary>
+    /// <summary>
+    /// Opens a new backup if <c>id</c> is zero, and otherwise reopens the backup with that id. A partial backup leaves out the groups that
+    /// do not answer.
+    /// </summary>
     /// <exception cref="WetwareException">A group has no leader or cannot store its state, or the backup is gone.</exception>
     public async Task<BackupCopy> OpenAsync(ulong id, bool isPartial, CancellationToken stop)
     {
@@ -62,7 +65,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                 opened[GroupInfo.First] = await Own.OpenLatestAsync(GroupInfo.First).ConfigureAwait(false);
             }
 
-            // The first group comes last. So a file that was cut between two groups is not taken for a backup.
+            // Group 1 comes last, so a file that was truncated between two groups cannot be mistaken for a complete backup.
             BackupCopy[] parts = [.. opened.OrderByDescending(static part => part.Key).Select(static part => part.Value)];
             var hash = await HashAsync(parts, stop).ConfigureAwait(false);
             if (id != 0 && hash != id)
@@ -118,7 +121,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             async (group, limit) => parts[group] = await open(group, limit).ConfigureAwait(false)
         );
 
-    /// <summary>A group that was never founded has no data.</summary>
+    /// <summary>The groups that can have data. A group that was never bootstrapped has none.</summary>
     private async Task<List<Replication.GroupPlace>> ListFilledAsync() =>
         (await directory.ReadAsync().ConfigureAwait(false)).FindAll(static place => place.IsFounded || place.Epoch > 0);
 
@@ -136,7 +139,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             Release(parts);
         }
 
-        // Probe the groups before the hold, so that a lost group does not stop the deliveries between the others.
+        // Probe the groups before pausing the deliveries between them, so that an unavailable group does not block the others.
         var places = await ListFilledAsync().ConfigureAwait(false);
         var answers = await Task.WhenAll(places.Select(place => queues.AnswersAsync(place.Id, Timeout.InfiniteTimeSpan, stop)))
             .ConfigureAwait(false);
@@ -170,7 +173,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         return warnings;
     }
 
-    /// <returns>Whether the copies are a consistent cut.</returns>
+    /// <returns>
+    /// Whether the copies are a consistent cut: with each write, they hold all writes that were acknowledged before it began.
+    /// </returns>
     private async Task<bool> OpenGroupsAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, List<GroupId> lacking, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
@@ -187,7 +192,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                 await Task.WhenAll(groups.Select(group => hold.AddAsync(group, stop))).ConfigureAwait(false);
                 if (!await cut.TryTakeAsync([GroupInfo.First, .. groups], stop).ConfigureAwait(false))
                 {
-                    // No consistent cut is possible, so copy the first group last. It has the keys and locks by default, and then
+                    // No consistent cut is possible, so copy group 1 last. Keys and locks are in group 1 by default, so its copy then
                     // contains the writes that belong to each acknowledged message.
                     await OpenAllAsync(groups, parts, OpenAnyAsync, stop).ConfigureAwait(false);
                     parts[GroupInfo.First] = await Own.OpenAsync(GroupInfo.First).ConfigureAwait(false);

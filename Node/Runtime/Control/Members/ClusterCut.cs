@@ -15,7 +15,9 @@ namespace Wetware.Host.Control.Members;
 /// </summary>
 internal sealed class ClusterCut : IDisposable
 {
-    /// <summary>The first pause. A leader ends it with its next tick, which is 50 ms later by default.</summary>
+    /// <summary>
+    /// The length of the write pause in the first attempts. A leader ends a pause at its next tick, by default up to 50 ms later.
+    /// </summary>
     private const uint PauseMillisecondsMin = 150;
 
     private const int AttemptsMax = 12;
@@ -108,7 +110,7 @@ internal sealed class ClusterCut : IDisposable
         return (await answer.ConfigureAwait(false)).IsReady;
     }
 
-    /// <summary>Releases the leaders. Those that still pause go on.</summary>
+    /// <summary>Releases the leaders, so that any that are still paused accept writes again.</summary>
     private void Release()
     {
         lock (_gate)
@@ -122,7 +124,9 @@ internal sealed class ClusterCut : IDisposable
         }
     }
 
-    /// <summary>A leader that misses the renewals fails its next step.</summary>
+    /// <summary>
+    /// Renews each leader's part in the cut, so that it does not expire. A leader that misses the renewals fails its next step.
+    /// </summary>
     private void Renew()
     {
         lock (_gate)
@@ -147,7 +151,8 @@ internal sealed class ClusterCut : IDisposable
         List<GroupStatus> leaders = [];
         foreach (var group in groups)
         {
-            // Ignore replicas of an older epoch: members that return after their group was recovered can elect a leader of their own.
+            // Ignore replicas from before the group's last recovery (an older epoch): old members that return can elect a leader of their
+            // own.
             var current = replicas[group].Where(replica => GroupEpoch.Of(replica.Term) >= _router.EpochOf(group));
             leaders.Add(
                 GroupPeers.LeaderAmong(current)

@@ -108,7 +108,10 @@ internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
         return null;
     }
 
-    /// <summary>A report is large, and would stall the connection of Raft on a link that loses large packets. So it has its own.</summary>
+    /// <summary>
+    /// Asks a member at one address, over a separate connection. A report is large, so on a link that drops large packets it would stall
+    /// Raft's connection.
+    /// </summary>
     private async Task<MemberHealth?> AskAtAsync(NodeId member, PeerId peer, Multiaddr address, CancellationToken limit)
     {
         try
@@ -119,7 +122,7 @@ internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
                 using var answer = remote.Consensus.Health(limit);
                 var report = MemberHealth.Read((await answer.ConfigureAwait(false)).Report);
 
-                // A host that has lost its disk answers as another member.
+                // A host that has lost its disk answers under a new member id. Ignore its report.
                 return report.Node == member ? report : null;
             }
         }

@@ -8,7 +8,10 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Members;
 
-/// <summary>Takes the steps of a <see cref="GroupCut"/> for the member that makes a backup. The cut ends with the last reference.</summary>
+/// <summary>
+/// Takes the steps of a <see cref="GroupCut"/> for the member that makes a backup. A cut pauses the group's writes briefly, so that all
+/// groups capture their states at one moment. It ends when the last reference is released.
+/// </summary>
 internal sealed class CutServer : Wire.Consensus.Cut.IServer, IDisposable
 {
     /// <summary>How long a cut lasts without a sign of its caller, who may be frozen or cut off.</summary>
@@ -60,7 +63,8 @@ internal sealed class CutServer : Wire.Consensus.Cut.IServer, IDisposable
             {
                 isTaken = _cut.TryCapture();
 
-                // Trigger another turn: the group has already looked at its waiting commands in this one.
+                // Post an empty event, so that the Raft loop runs again: in this iteration, the group has already checked its waiting
+                // commands.
                 _replica.Post(static () => { });
             })
             .ConfigureAwait(false);
@@ -94,7 +98,7 @@ internal sealed class CutServer : Wire.Consensus.Cut.IServer, IDisposable
     private void End() => _replica.Post(_cut.End);
 
     /// <summary>
-    /// Runs a step on the loop; false if the replica has left this node. A replica that is reserved stays until the cut ends.
+    /// Runs a step on the Raft loop; false if the replica has left this node. A replica that is reserved stays until the cut ends.
     /// </summary>
     private Task<bool> OnLoopAsync(Func<bool> step) => Loop.CallAsync(Id, () => Loop.Find(Id) == _replica.Group && step());
 }

@@ -21,10 +21,13 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
     /// <summary>How long a node may be silent before it gets the error. Hosts on which many nodes start together are slow.</summary>
     private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long an unreachable node is shown after its last request, and how often it is logged. It asks more often.</summary>
+    /// <summary>
+    /// How long an unreachable node is reported after its last request, and the interval between log lines about it. A joining node retries
+    /// more often than this.
+    /// </summary>
     private static readonly TimeSpan s_shown = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long the check of a member counts. So no member can make this node dial without a pause.</summary>
+    /// <summary>How long the result of a member's check is reused, so that no member can make this node dial continuously.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<PeerId, Way> _ways = new();
@@ -111,14 +114,14 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
         way.Condition = new(ConditionKind.Unreachable, default, $"{what}; {verb} it with another '--advertise'");
     }
 
-    /// <summary>What this node knows about the way to another one. Requests of one node may overlap, and the last one counts.</summary>
+    /// <summary>The state of the checks of one other node. Its requests may overlap, and the last one wins.</summary>
     private sealed class Way
     {
         private readonly Lock _gate = new();
         private Task? _check;
         private long _checkedAt;
 
-        /// <summary>When the first attempt started since the node was reached; null if there was none.</summary>
+        /// <summary>When the first attempt after the last success started; null if there has been no attempt since.</summary>
         public long? Since { get; set; }
 
         public long AskedAt { get; set; }

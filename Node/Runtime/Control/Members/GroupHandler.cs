@@ -14,7 +14,10 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Members;
 
-/// <summary>Answers the calls of other members about this node's replicas of placement groups. Safe for concurrent use.</summary>
+/// <summary>
+/// Answers the calls of other members about this node's replicas of placement groups (the Raft groups other than the first, group 1). Safe
+/// for concurrent use.
+/// </summary>
 internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter router, GroupDirectory directory, ClusterBackups backups)
 {
     public async ValueTask RelayAsync(PeerId peer, CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call)
@@ -56,7 +59,9 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
     }
 
-    /// <summary>Begins a replica's part in a consistent cut for a backup. Also serves the first group.</summary>
+    /// <summary>
+    /// Starts capturing a replica's state for a backup, at the same moment as the other groups. Also serves the first group.
+    /// </summary>
     public ValueTask CutAsync(PeerId peer, CallContext<Wire.Consensus.CutParams.Reader, Wire.Consensus.CutResults.Builder> call)
     {
         RequireMember(peer);
@@ -125,8 +130,8 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
     }
 
     /// <summary>
-    /// Tells a current or former member where the groups are, so that it can delete its other replicas. A caller with another
-    /// history gets nothing: after a recovery, its replicas may be the only ones left.
+    /// Tells a current or former member where the groups are, so that it can delete its other replicas. A caller whose data has another
+    /// cluster id gets nothing: after a recovery, its replicas may be the only ones left.
     /// </summary>
     public async ValueTask PlacesAsync(CallContext<Wire.Consensus.PlacesParams.Reader, Wire.Consensus.PlacesResults.Builder> call)
     {

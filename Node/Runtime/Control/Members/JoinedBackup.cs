@@ -50,7 +50,7 @@ internal sealed class JoinedBackup(IReadOnlyList<BackupCopy> parts, ulong id, Ke
                 var wanted = Math.Min(size - offset, count - done);
                 using var answer = copy.Read(offset, (uint)wanted, call.Cancellation);
                 var piece = await answer.ConfigureAwait(false);
-                // Calls that wait for the rate limit hold no memory for their answers.
+                // Allocate the answer only after the first piece has arrived, so that calls that wait for the rate limit hold no memory.
                 var bytes = done == 0 ? call.Results.InitBytes((int)count) : call.Results.Bytes;
                 piece.Bytes.Span[..(int)wanted].CopyTo(bytes.Span[(int)done..]);
                 done += wanted;

@@ -13,7 +13,7 @@ internal sealed class KeptBackup : IDisposable
 
     public KeptBackup(Guard guard, TimeProvider time) => _expiry = guard.CreateTimer(time, () => Keep(null));
 
-    /// <summary>Takes a reference to a backup, and releases the one before.</summary>
+    /// <summary>Keeps a reference to a backup, and releases the one that was kept before.</summary>
     public void Keep(BackupCopy? backup)
     {
         lock (_gate)
@@ -34,7 +34,7 @@ internal sealed class KeptBackup : IDisposable
         }
     }
 
-    /// <summary>Called when a backup is read.</summary>
+    /// <summary>Restarts the expiry timer. Called when a backup is read.</summary>
     public void Renew(ulong id)
     {
         lock (_gate)

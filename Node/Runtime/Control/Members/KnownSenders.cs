@@ -5,10 +5,9 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Control.Members;
 
 /// <summary>
-/// Decides whether a node can take part in the consensus of a group. A member hears only those members that it knows, so that a node which
-/// is not a member cannot depose the leader or replace entries. There are two exceptions: a node that is not a member itself, or the only
-/// one, hears all nodes, and so does one that has had no leader for long, because all others may have been replaced while it was away. Safe
-/// for concurrent use.
+/// Decides whose Raft messages this node accepts. A member accepts them only from members that it knows, so that an outsider cannot depose
+/// the leader or replace entries. In group 1, it accepts any sender in three cases: it is not a member itself; it is the only voter; or it
+/// has had no leader for long, so that all other members may have been replaced while it was away. Safe for concurrent use.
 /// </summary>
 /// <param name="loop">The groups of this node.</param>
 /// <param name="time">The clock.</param>
@@ -24,7 +23,7 @@ internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
     private long? _leaderlessSince;
     private long _askedAt;
 
-    /// <summary>Whether the messages of a node count.</summary>
+    /// <summary>Whether Raft messages from a node are accepted for a group.</summary>
     public bool Accepts(GroupId id, NodeId sender)
     {
         if (loop.Find(id) is not { Topology: var status } group || group.Directory.Find(sender) is not null)
@@ -34,7 +33,7 @@ internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
 
         if (loop.Find(GroupInfo.First)?.Directory.Find(sender) is not null)
         {
-            // Hear any member of the cluster: a placement group can move to any of them while this node is away.
+            // Accept any member of the cluster: a group can move to any of them while this node is away.
             return true;
         }
 
@@ -47,7 +46,7 @@ internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
         var isMember = status.Voters.Contains(status.Node) || status.Learners.Contains(status.Node);
         if (id != GroupInfo.First)
         {
-            // A new replica hears anyone: a node that has left the cluster still leads its groups until they have moved.
+            // A new replica accepts any sender: a node that has left the cluster still leads its groups until they have moved.
             return !isMember;
         }
 

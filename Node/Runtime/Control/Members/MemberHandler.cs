@@ -17,8 +17,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Control.Members;
 
 /// <summary>
-/// Answers questions about the members, and handles orders: on this node if it leads, otherwise through the leader. Waits only a few
-/// seconds for the leader, so that the caller can try again. Safe for concurrent use.
+/// Answers questions about the members, and handles orders (requests to change the members): on this node if it leads, otherwise through
+/// the leader. Waits only a few seconds for the leader, so that the caller can try again. Safe for concurrent use.
 /// </summary>
 /// <param name="env">The environment of the node.</param>
 /// <param name="consensus">Its groups.</param>
@@ -32,12 +32,12 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
     /// <summary>Whether nodes that want to be members can be reached.</summary>
     public DialBackCheck DialBackCheck { get; } = new(pool, env.Time, env.Logger);
 
-    /// <summary>The processes of the members.</summary>
+    /// <summary>Detects two processes that run as the same member.</summary>
     public DuplicateMemberDetector Runs { get; } = new(env.Time, env.Logger);
 
     public NodeHealth Health => consensus.Health;
 
-    /// <summary>The conditions of the nodes that this one hears.</summary>
+    /// <summary>The health conditions about other nodes, such as duplicate members and voters that are down.</summary>
     public IEnumerable<HealthCondition> ReadConditions()
     {
         if (Runs.HasRefusedTwin)
@@ -77,10 +77,11 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
                 .Loop.Groups.All.Select(static group => group.Topology.Voters)
                 .Where(voters => voters.Contains(member))
                 .ToList();
-            // The certificates report a voter that is revoked.
+            // Skip a revoked voter, because the check of the certificates already reports it.
             if (groups.Count > 0 && !(first.Directory.Find(member) is { } known && consensus.Census.IsRevoked(known.Peer)))
             {
-                // Three copies look as if they could lose one, but not if they are the rest of five.
+                // Find the groups with a bare majority. Three running voters seem to tolerate a failure, but not if the group has five
+                // voters.
                 var bare = groups.FindAll(voters => voters.Except(down).Count() == (voters.Length / 2) + 1);
                 var isFragile = bare.Exists(static voters => voters.Length > 3);
                 var risk = bare.Count > 0 ? ", and the next stop loses the majority" : "";

@@ -6,7 +6,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Control.Members;
 
-/// <summary>The members, as far as a session may see and change them.</summary>
+/// <summary>The member administration service of one session. It checks the session's rights, and then passes each call on.</summary>
 /// <param name="members">All members.</param>
 /// <param name="rights">The rights of the session.</param>
 internal sealed class MemberScope(MemberAdminServer members, SessionRights rights) : MemberAdmin.IServer
@@ -153,7 +153,9 @@ internal sealed class MemberScope(MemberAdminServer members, SessionRights right
         return members.HoldingsAsync(call);
     }
 
-    /// <summary>For a statement, the authority's signature is the permission.</summary>
+    /// <summary>
+    /// Checks the right to make a change. A signed revocation or key succession needs none: the authority's signature is the permission.
+    /// </summary>
     private void RequireFor(AdminChange.Reader change)
     {
         if (change.Which != AdminChange.Which.Statement)

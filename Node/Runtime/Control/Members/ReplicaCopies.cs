@@ -18,7 +18,7 @@ internal sealed class ReplicaCopies(Backups backups, GroupRouter router)
         return await AddWarningsAsync(group, copy).ConfigureAwait(false);
     }
 
-    /// <summary>Opens the latest snapshot, whatever it lacks.</summary>
+    /// <summary>Opens the latest snapshot, even if it does not include all committed entries.</summary>
     public async Task<BackupCopy> OpenLatestAsync(GroupId group) =>
         Serve(await backups.OpenFromAsync(group, LogIndex.Zero).ConfigureAwait(false));
 
@@ -35,7 +35,7 @@ internal sealed class ReplicaCopies(Backups backups, GroupRouter router)
             : throw new WetwareException(FailureReason.Unavailable, "a leader's snapshot has replaced the copy");
     }
 
-    /// <summary>Begins the part of a replica in a consistent cut.</summary>
+    /// <summary>Starts capturing a replica's state at the same moment as the other groups of a backup.</summary>
     public Wire.Consensus.Cut.Client BeginCut(GroupId group) =>
         router.FindLocal(group) is { } local
             ? Wire.Consensus.Cut.Client.Serve(new CutServer(local, this))

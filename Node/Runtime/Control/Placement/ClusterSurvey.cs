@@ -8,7 +8,10 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Control.Placement;
 
-/// <summary>The planned members of each group, together with what the members have just reported about their replicas.</summary>
+/// <summary>
+/// The planned members of each Raft group, together with what the members have just reported about their replicas. The first group is group
+/// 1, which every member replicates. A machine is an application's state machine, and a spare is a standby learner.
+/// </summary>
 internal sealed class ClusterSurvey
 {
     private readonly Dictionary<NodeId, GroupStatus> _nodes = [];
@@ -43,7 +46,7 @@ internal sealed class ClusterSurvey
             && (one.Replica == replica.Node || one.Replica == NodeId.None)
         );
 
-    /// <summary>Whether a replica is sound, and does not only store the data of a machine whose code it lacks.</summary>
+    /// <summary>Whether a replica is sound and runs its state machine. A node without the machine's code only stores the data.</summary>
     public static bool Works(GroupStatus replica) => IsSound(replica) && !OnlyStores(replica);
 
     public static bool OnlyStores(GroupStatus replica) =>
@@ -91,7 +94,9 @@ internal sealed class ClusterSurvey
             };
     }
 
-    /// <summary>What every node should report: lost groups, and members that say that they have diverged.</summary>
+    /// <summary>
+    /// The conditions that every node should report: groups without a majority, and members that report a diverged replica.
+    /// </summary>
     public IEnumerable<HealthCondition> FindTroubles()
     {
         var diverged =
@@ -135,7 +140,7 @@ internal sealed class ClusterSurvey
             || LeaderOf(place.Id) is not { } leader
             || !leader.Voters.Order().SequenceEqual(place.Wanted.Order())
             || !leader.Learners.Order().SequenceEqual(place.Spares.Order())
-            // A sleeping leader does not notice that a member has lost its replica.
+            // The leader of an idle group sends no heartbeats, so it does not notice that a member has lost its replica.
             || place.Wanted.Concat(place.Spares).Any(node => IsUp(node) && !replicas.Any(one => one.Node == node && one.IsReady))
             || (
                 leader.Node != place.Wanted[0]

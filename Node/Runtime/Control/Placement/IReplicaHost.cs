@@ -5,10 +5,10 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Control.Placement;
 
-/// <summary>Provides the replicas of a node with their settings and state machines. Called on the loop.</summary>
+/// <summary>Provides the replicas of a node with their settings and state machines. Called on the Raft loop.</summary>
 internal interface IReplicaHost
 {
-    /// <summary>Adds the timeouts and a seed to the configuration of a core.</summary>
+    /// <summary>Adds the timeouts and a random seed to the Raft configuration of a replica.</summary>
     RaftConfig Configure(RaftConfig config);
 
     /// <summary>Creates a group with an empty state.</summary>
@@ -18,7 +18,9 @@ internal interface IReplicaHost
     /// <summary>Frees the state of a group that has moved away.</summary>
     void Close(RaftGroup group);
 
-    /// <summary>Prepares the state of a stopped replica, which may lack acknowledged commands, to be the first of a new epoch.</summary>
+    /// <summary>
+    /// Turns the state of a stopped replica into the initial state of its recovered group. Acknowledged commands may be missing from it.
+    /// </summary>
     /// <param name="group">The replica.</param>
     /// <param name="unapplied">The rest of its log.</param>
     /// <param name="awaitsSplit">See <see cref="GroupPlace.AwaitsSplit"/>.</param>

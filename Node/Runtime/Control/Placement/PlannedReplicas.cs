@@ -6,15 +6,17 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Control.Placement;
 
-/// <summary>Compares the replicas and votes of a node with those that the directory plans for it, or is about to.</summary>
+/// <summary>Compares the replicas and votes that a node has with those that the placement of groups assigns to it, or soon will.</summary>
 internal static class PlannedReplicas
 {
-    /// <summary>One condition for each group in which the node does not do its part yet.</summary>
-    /// <param name="places">The directory, with the hosts of machines.</param>
+    /// <summary>One health condition for each group in which the node does not have its planned replica or vote yet.</summary>
+    /// <param name="places">The placement of each group, with the members that can run its state machine.</param>
     /// <param name="self">The node.</param>
     /// <param name="members">The members of the cluster.</param>
     /// <param name="groups">The replicas of the node.</param>
-    /// <param name="isNew">Whether it starts with a new disk. It then also waits for the replicas that others get in place of a lost one.</param>
+    /// <param name="isNew">
+    /// Whether it starts with a new disk. It then also waits for the replicas that others get in place of a lost one.
+    /// </param>
     public static IEnumerable<HealthCondition> FindPending(
         IEnumerable<GroupPlace> places,
         MemberInfo self,
@@ -23,7 +25,7 @@ internal static class PlannedReplicas
         bool isNew
     )
     {
-        // If this machine has lost its disk, its old member number stays in the cluster for a moment. That member does not count as
+        // If this host has lost its disk, its old member number stays in the cluster for a moment. That member does not count as
         // present.
         var present = members
             .Members.Where(other => !MembershipPlanner.IsSameMachine(other, self))

@@ -9,7 +9,7 @@ namespace Wetware.Host.Control.Placement;
 /// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has its replicas, none votes on a node
 /// that stops or is drained, they are in different zones, nodes have equally many, and nodes lead equally many. Among equal nodes, the one
 /// with less traffic gets the next replica. Traffic alone moves nothing, so the placement comes to rest. A node gets a replica only if its
-/// disk has room for it. The planner has no clock and no randomness.
+/// disk has room for it. A spare is a standby learner that can take over a vote. The planner has no clock and no randomness.
 /// </summary>
 internal sealed class Planner
 {
@@ -73,7 +73,9 @@ internal sealed class Planner
         return place;
     }
 
-    /// <summary>The entries that change in this round. Nothing moves for balance while a lost replica waits for its turn.</summary>
+    /// <summary>
+    /// Returns the placements that change in this round. No replica moves for balance while a group still needs a replacement voter.
+    /// </summary>
     public List<GroupPlace> Plan()
     {
         var changes = new List<GroupPlace>();
@@ -130,7 +132,7 @@ internal sealed class Planner
                 return wanted;
             }
 
-            // A substitute that has gone down gives the vote back, so that the next round finds another one.
+            // If the substitute has gone down, give the vote back to the stopping member, so that the next round finds another substitute.
             foreach (var former in place.Coming.Contains(member) && !IsUp(member) ? place.Leaving : [])
             {
                 if (DepartureOf(former) != Departure.None && place.Hosts?.Contains(former) != false)
@@ -144,8 +146,8 @@ internal sealed class Planner
     }
 
     /// <summary>
-    /// The voters of a group without a drained one; null if it must stay. Without a substitute, an even number of voters shrinks, because it
-    /// tolerates no more failures than one voter less.
+    /// The voters of a group after a drained member is taken out; null if that member must stay. If there is no substitute, a group with an
+    /// even number of voters can shrink by one, because it then tolerates as many failures as before.
     /// </summary>
     public ImmutableArray<NodeId>? Drain(GroupPlace place, NodeId member)
     {
@@ -301,8 +303,8 @@ internal sealed class Planner
             var others = members.Remove(member);
             var next = Best(others, needs) ?? node;
             var gain = (Zones: Neighbours(node.Zone, others) - Neighbours(next.Zone, others), Replicas: node.Replicas - next.Replicas);
-            // Only a node with at least the mean number of replicas in its zone gives one up for balance. Any other would get one back
-            // later.
+            // Only a node with at least the mean number of replicas in its zone gives one up for balance. A node with fewer would only be
+            // given a replica again later.
             var isLoaded = (long)node.Replicas * node.Zone.Open.Count >= node.Zone.Replicas;
             if (gain.CompareTo(most) > 0 && (gain.Zones > 0 || isLoaded))
             {
@@ -393,14 +395,16 @@ internal sealed class Planner
         }
     }
 
-    /// <summary>What a replica needs of its node: room, and for a machine of the application its code.</summary>
+    /// <summary>
+    /// What a replica needs of its node: disk space, and the code of the group's application state machine if it has one.
+    /// </summary>
     private readonly record struct Needs(long Bytes, IReadOnlySet<NodeId>? Hosts, long FreeBytes = FreeBytesMin)
     {
         public static Needs Ample(GroupPlace place) => new(place.Bytes, place.Hosts, HighWatermarkBytes);
 
         public static Needs Of(GroupPlace place) => new(place.Bytes, place.Hosts);
 
-        /// <summary>Only a ready spare suits. It has the data already.</summary>
+        /// <summary>Accepts only a spare that has caught up. It needs no disk space, because it already has the data.</summary>
         public static Needs Spare(GroupPlace place) => new(0, place.ReadySpares);
     }
 
@@ -438,7 +442,7 @@ internal sealed class Planner
     {
         public SortedSet<Load> Open { get; } = new(Comparer<Load>.Create(static (one, other) => one.Rank.CompareTo(other.Rank)));
 
-        /// <summary>The replicas of its open nodes.</summary>
+        /// <summary>The number of replicas on the zone's nodes that accept new replicas.</summary>
         public long Replicas { get; set; }
 
         public Load? Lightest(ImmutableArray<NodeId> except, Needs needs) =>

@@ -6,7 +6,10 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Control.Placement;
 
-/// <summary>What the removal, replacement, drain or exclusion of members does to the groups, by one survey. It has no clock and does no I/O.</summary>
+/// <summary>
+/// Predicts what the removal, replacement, drain or revocation of members does to the Raft groups, from one survey of their replicas. It
+/// has no clock and does no I/O.
+/// </summary>
 internal sealed class QuorumEffects(ClusterSurvey survey)
 {
     private const string AddNode = "start another node with --join and an empty data folder";
@@ -75,8 +78,8 @@ internal sealed class QuorumEffects(ClusterSurvey survey)
     }
 
     /// <summary>
-    /// Excluded voters still count, and cannot vote on their own removal. Of the voters a, b and c, let c be down: once b is excluded, a is
-    /// alone, and nothing can be committed. If c is excluded instead, a and b continue.
+    /// Excluded (revoked) voters still count towards the size of the quorum, but cannot vote, even on their own removal. Of the voters a, b
+    /// and c, let c be down: once b is excluded, a is alone, and nothing can be committed. If c is excluded instead, a and b continue.
     /// </summary>
     public IEnumerable<Effect> OfExclusion(Func<NodeId, bool> isExcluded, string remedy)
     {

@@ -14,8 +14,9 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Control.Placement;
 
 /// <summary>
-/// Starts, founds and deletes this node's replicas of placement groups, as the directory says. They share the log, the loop and the
-/// connections of the first group. Owned by the loop. It has no clock and never waits, so that it also runs in virtual time.
+/// Starts, bootstraps (founds) and deletes this node's replicas of placement groups (the Raft groups other than group 1), as the placement
+/// directory says. They share the log, the Raft loop and the connections of group 1. A group's epoch counts its recoveries from a lost
+/// majority. Only the Raft loop uses this class. It has no clock and never waits, so that it also runs in virtual time.
 /// </summary>
 internal sealed class Replicas(
     NodeId self,
@@ -42,7 +43,7 @@ internal sealed class Replicas(
     public IReadOnlySet<GroupId> Damaged { get; init; } = new HashSet<GroupId>();
 
     /// <summary>
-    /// Starts the replicas that are stored in the log. This happens before the loop starts, so it needs no quorum of the first group.
+    /// Starts the replicas that are stored in the log. This happens before the Raft loop starts, so it needs no quorum of group 1.
     /// </summary>
     /// <exception cref="StorageException">One is too damaged.</exception>
     public void StartStored(string folder)
@@ -70,7 +71,7 @@ internal sealed class Replicas(
 
     /// <summary>
     /// Starts, founds or deletes this node's replica of a group, as its entry in the placement directory says. Must be called by an event
-    /// of the loop.
+    /// of the Raft loop.
     /// </summary>
     /// <param name="place">
     /// The entry, from a linearizable read of this process. An older one could found a group for the second time.

@@ -8,7 +8,7 @@ namespace Wetware.Host.Control.Placement;
 /// <param name="Zone">Its label "zone"; empty if it has none.</param>
 internal sealed record Site(NodeId Node, string Zone)
 {
-    /// <summary>Whether the member can take replicas: it answers, wants to vote, and is not stopping.</summary>
+    /// <summary>Whether the member can be given new replicas: it answers, is configured to vote, and is not stopping.</summary>
     public bool IsOpen { get; init; } = true;
 
     /// <summary>Whether it answers.</summary>
@@ -20,7 +20,7 @@ internal sealed record Site(NodeId Node, string Zone)
     /// <summary>Whether it is stopping.</summary>
     public Departure Departure { get; init; }
 
-    /// <summary>Whether it has been silent for so long that others take its replicas.</summary>
+    /// <summary>Whether the member has been silent for so long that its replicas are rebuilt on other members.</summary>
     public bool IsDead { get; init; }
 
     /// <summary>The entries that its replicas have applied lately.</summary>

@@ -6,7 +6,10 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Control.Placement;
 
-/// <summary>What the stop of one member means for the groups, by one survey. It has no clock and does no I/O.</summary>
+/// <summary>
+/// Works out what the stop of one member means for the Raft groups, from one survey of their replicas. The first group is group 1, which
+/// every member replicates. It has no clock and does no I/O.
+/// </summary>
 internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
 {
     /// <summary>Whether most voters of the first group have answered.</summary>
@@ -16,7 +19,8 @@ internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
     private bool Leaves => survey.Find(member) is { LeavesOnStop: true };
 
     /// <summary>
-    /// Whether votes can be handed over. The leader of the first group plans that, so it needs a majority and a release that can.
+    /// Whether votes can be handed over. The leader of the first group plans handovers, so that group needs a majority, and its leader
+    /// needs a release that supports them.
     /// </summary>
     private bool CanHandOver => HasMajority(GroupInfo.First) && survey.LeaderOf(GroupInfo.First) is not { IsLegacy: true };
 

@@ -5,8 +5,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Control.Placement;
 
 /// <summary>
-/// The log of a replica that was deleted, which is marked by a snapshot without members. Until a leader sends a real snapshot, the core
-/// sees an empty log, but keeps its old term and vote.
+/// The log of a replica that was deleted, which is marked by a snapshot without members. Until a leader sends a real snapshot, Raft sees an
+/// empty log, but keeps its old term and vote.
 /// </summary>
 internal sealed class VacantStorage(GroupLog stored) : IRaftStorage
 {

@@ -7,9 +7,10 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Control.Readiness;
 
 /// <summary>
-/// Decides which errors keep a copy from being ready. For a starting copy, all of its own do. Once it was ready, only the fault of a
-/// machine that works on another copy does, or that of a consumer or singleton that has never worked on this one: a fault that all share
-/// would empty the load balancer. Safe for concurrent use.
+/// Decides which errors keep this copy (one running instance of the application) from being ready. While the copy starts, all its own
+/// errors do. After it has been ready once, only two kinds do: the fault of a state machine that works on another copy, and the fault of a
+/// consumer or singleton that has never worked on this copy. A fault that all copies share must not count, because it would leave the load
+/// balancer without any copy. Safe for concurrent use.
 /// </summary>
 internal sealed class ReadinessGate(NodeId self)
 {

@@ -20,13 +20,13 @@ namespace Wetware.Host.Control.Repair;
 
 /// <summary>Repairs damaged files while the node runs. It runs no task while there is no damage. Safe for concurrent use.</summary>
 /// <remarks>
-/// Each round has three steps. First, the sound payloads are copied out of the damaged files, and the damaged ones are fetched from other
-/// members. Second, each affected group stores a new snapshot, which needs neither those files nor its damaged log entries. Third, if
-/// nothing needs a damaged file any more, the mark that makes the next start verify all snapshots is removed.
+/// Each round has three steps. First, the intact (sound) payloads are copied out of the damaged files, and the damaged ones are fetched
+/// from other members. Second, each affected group stores a new snapshot, which needs neither those files nor its damaged log entries.
+/// Third, if nothing needs a damaged file any more, the mark that makes the next start verify all snapshots is removed.
 /// </remarks>
 internal sealed class DamageRepair : IAsyncDisposable
 {
-    /// <summary>The number of damaged payloads that one call on the loop lists, so that the call stays short.</summary>
+    /// <summary>The number of damaged payloads that one call on the Raft loop lists, so that the call stays short.</summary>
     private const int PageCount = 256;
 
     /// <summary>The most damaged payloads that one round logs, and that the health condition names.</summary>
@@ -97,7 +97,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     /// <summary>Which damage is not repaired, and what to do; null if there is none.</summary>
     public HealthCondition? Condition => _entries.Condition ?? _condition;
 
-    /// <summary>Fails with <see cref="RestartException"/> if a start can build the damaged data again.</summary>
+    /// <summary>Fails with <see cref="RestartException"/> if a restart can rebuild the damaged data.</summary>
     public Task Ended => _ended.Task;
 
     /// <summary>Whether the next start must verify the snapshots, whatever is repaired here.</summary>
@@ -130,7 +130,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
-            // The loop has ended, and reports why.
+            // The Raft loop has ended, and reports the reason itself.
         }
 
         await Task.Delay(Timeout.InfiniteTimeSpan, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -225,8 +225,8 @@ internal sealed class DamageRepair : IAsyncDisposable
                 var result = await _fetcher.RepairAsync(replica, damaged, stop).ConfigureAwait(false);
                 (result == PayloadFetcher.Result.Repaired ? repaired : left).Add(damaged);
 
-                // Only a payload that all members have denied is given up. If node 2 has no copy and node 3 does not answer, node 3 may
-                // have one, and the next round asks again.
+                // A payload is marked as lost only if every member has answered that it has no copy. If node 2 has no copy and node 3 does
+                // not answer, node 3 may have one, and the next round asks again.
                 if (result == PayloadFetcher.Result.NoCopy && lastResort == LastResort.GiveUp)
                 {
                     hopeless.Add(damaged);

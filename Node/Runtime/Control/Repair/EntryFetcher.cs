@@ -13,8 +13,9 @@ using Peer = Wetware.Protocol.Wire.Consensus.Client;
 namespace Wetware.Host.Control.Repair;
 
 /// <summary>
-/// Fetches copies of the log entries that a start has found damaged, and gives them to the group's <see cref="EntryRepair"/>. Normally, a
-/// leader sends them again. But a member with a damaged entry does not campaign, so the group may have no leader.
+/// Fetches copies of the log entries that were found damaged when the node started, and gives them to the group's
+/// <see cref="EntryRepair"/>. Normally, a leader sends them again. But a member with a damaged entry does not campaign, so the group may
+/// have no leader.
 /// </summary>
 internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter router, ILogger logger)
 {
@@ -33,7 +34,9 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     /// <summary>Runs until no entry is damaged.</summary>
     /// <param name="followsStateRepair">Whether this start has already tried to fetch states.</param>
     /// <param name="stop">Ends it.</param>
-    /// <returns>Whether a start must complete the repair: it reads the restored entries, or fetches a snapshot that replaces them.</returns>
+    /// <returns>
+    /// Whether the node must restart to complete the repair: it then reads the restored entries, or fetches a snapshot that replaces them.
+    /// </returns>
     public async Task<bool> RunAsync(bool followsStateRepair, CancellationToken stop)
     {
         var retry = new Retry(s_interval, loop.Time) { HasJitter = false };

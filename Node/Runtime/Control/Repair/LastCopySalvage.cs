@@ -10,9 +10,9 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Control.Repair;
 
 /// <summary>
-/// Gives up the damaged data in the only copy of a group, so that the rest stays available. Damaged messages and values then fail when they
-/// are read, and a crawl loses its damaged URLs. It applies only to a stopped group with one member, because another replica might have the
-/// data.
+/// Marks the damaged data in the only replica of a group as lost, so that the rest stays available. Damaged messages and values then fail
+/// when they are read, and a crawl loses its damaged URLs. It applies only to a stopped group with one member, because another replica
+/// might have the data.
 /// </summary>
 internal static class LastCopySalvage
 {

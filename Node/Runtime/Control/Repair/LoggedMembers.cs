@@ -10,7 +10,7 @@ namespace Wetware.Host.Control.Repair;
 /// </summary>
 internal static class LoggedMembers
 {
-    /// <summary>The members that the configuration changes after the snapshot name, in the order of the log.</summary>
+    /// <summary>The members named by the configuration changes that follow the snapshot, in log order.</summary>
     public static List<MemberInfo> Read(GroupLog group)
     {
         var members = new List<MemberInfo>();

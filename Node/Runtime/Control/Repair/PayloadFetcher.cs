@@ -13,7 +13,7 @@ namespace Wetware.Host.Control.Repair;
 /// </summary>
 internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
 {
-    /// <summary>Members that are asked for one payload, the voters first.</summary>
+    /// <summary>The maximum number of members that are asked for one payload. Voters are asked first.</summary>
     private const int AskedMax = 9;
 
     /// <summary>How long a member that did not answer is left out, so that not every payload waits for it.</summary>

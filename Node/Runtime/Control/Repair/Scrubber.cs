@@ -15,9 +15,9 @@ namespace Wetware.Host.Control.Repair;
 
 /// <summary>
 /// Reads the data at rest, so that damage is found while other copies exist: payloads, files of the indexes, snapshots, the log, blobs
-/// and small files. The loop only says where they are; other threads read them. Between passes, it holds one timer and no memory.
+/// and small files. The Raft loop only locates the data; other threads read it. Between passes, it holds one timer and no memory.
 /// </summary>
-/// <param name="loop">The loop that owns the log and the machines.</param>
+/// <param name="loop">The Raft loop, which owns the log and the replicated states.</param>
 /// <param name="log">The log.</param>
 /// <param name="router">Has the replicas of this node.</param>
 /// <param name="blobs">Returns the blocks of blobs; null if the node has none.</param>

@@ -15,8 +15,9 @@ using Wetware.Rpc;
 namespace Wetware.Host.Control.Repair;
 
 /// <summary>
-/// Replaces a snapshot that is too damaged to load by that of another member, before Raft starts. The node keeps its log and its vote, and
-/// so all its promises. Single damaged messages and values are left to <see cref="DamageRepair"/>, which works while the node runs.
+/// Replaces a snapshot that is too damaged to load by that of another member, before Raft starts. The node keeps its log and its vote, so
+/// it breaks none of Raft's guarantees. Single damaged messages and values are left to <see cref="DamageRepair"/>, which works while the
+/// node runs.
 /// </summary>
 /// <param name="folder">The folder of the log.</param>
 /// <param name="peer">This node.</param>
@@ -38,11 +39,13 @@ internal sealed class StateRepair(
 
     private const int ReasonCharsMax = 200;
 
-    /// <summary>How long the other members are asked for a snapshot of the first group. They may be starting too.</summary>
+    /// <summary>
+    /// How long the other members are asked for a snapshot of group 1, which every member replicates. They may be starting too.
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long they are asked for a snapshot of a placement group. This is shorter, because the node can run without that group, and other
+    /// How long they are asked for a snapshot of any other group. This is shorter, because the node can run without that group, and other
     /// nodes may be waiting for its sound groups.
     /// </summary>
     private static readonly TimeSpan s_placedPatience = TimeSpan.FromSeconds(8);
@@ -90,9 +93,9 @@ internal sealed class StateRepair(
     /// <summary>The groups whose repair has failed at this start.</summary>
     public IReadOnlySet<GroupId> Unrepaired => _unrepaired;
 
-    /// <summary>Starts the consensus, after a repair if one is needed.</summary>
+    /// <summary>Starts Raft, after a repair if one is needed.</summary>
     /// <param name="start">Starts it, and calls <see cref="Watch"/> before it loads the state.</param>
-    /// <param name="cancellationToken">Cancels the repair. The next one continues its transfer.</param>
+    /// <param name="cancellationToken">Cancels the repair. The next repair resumes its snapshot transfer.</param>
     public async Task<T> StartAsync<T>(Func<T> start, CancellationToken cancellationToken)
     {
         BeginFirstStart();
@@ -126,7 +129,7 @@ internal sealed class StateRepair(
     /// <summary>
     /// Subscribes to the damage that a log finds in its snapshots. Ends the first start if the log is already known to be damaged.
     /// </summary>
-    /// <exception cref="StorageException">They must be verified first.</exception>
+    /// <exception cref="StorageException">The snapshots must be verified first.</exception>
     public void Watch(WriteAheadLog log)
     {
         Invariant.Check(_phase != Phase.Repairing && !_attempt.HasFoundDamage);
@@ -153,8 +156,8 @@ internal sealed class StateRepair(
 
         await Task.Delay(_restartDelay, pool.Time, stop).ConfigureAwait(false);
 
-        // The pause has jitter. Otherwise, two members with damage in different groups could restart together again, and neither could help
-        // the other.
+        // The pause has jitter. Otherwise, two members with damage in different groups could keep restarting together, and never help each
+        // other.
         var retry = new Retry(1.5 * s_ledFirst, pool.Time);
         do
         {
@@ -290,8 +293,8 @@ internal sealed class StateRepair(
                 {
                     var (other, addresses) = find(member, directory) ?? throw new IOException("its address is unknown");
                     var remote = await pool.GetAsync(other, addresses).WaitAsync(cancellationToken).ConfigureAwait(false);
-                    // At first, only a member with a leader may serve. That does not apply to the replacement of a damaged entry, which is
-                    // needed just when there is no leader to send it.
+                    // At first, fetch only from a member that has a leader. The exception is a snapshot that replaces a damaged entry: that
+                    // is needed precisely when there is no leader to send the entry.
                     if (retry.Elapsed < s_ledFirst && snapshot.IndexMin == LogIndex.Zero)
                     {
                         await RequireLeaderAsync(remote, cancellationToken).ConfigureAwait(false);

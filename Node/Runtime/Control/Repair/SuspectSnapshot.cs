@@ -15,7 +15,7 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Control.Repair;
 
-/// <summary>The snapshot of a group that does not run, which may be damaged.</summary>
+/// <summary>Verifies, corrects or replaces the possibly damaged snapshot of a Raft group, before Raft starts.</summary>
 /// <param name="log">The log.</param>
 /// <param name="group">The group in the log. It has a snapshot, or has lost it.</param>
 /// <param name="self">This member.</param>
@@ -47,7 +47,7 @@ internal sealed class SuspectSnapshot(
     /// <summary>Whether the node's own snapshot is still in use, and a log entry after it is damaged.</summary>
     public bool PrecedesDamagedEntry => !_isReplaced && group.HasUnknown && _own.Metadata.Index <= group.LastIndex;
 
-    /// <summary>The lowest index that a replacement may have; zero if any snapshot will do that is as new as the own one.</summary>
+    /// <summary>The lowest index that a replacement may have; zero if it only needs to be as new as this node's own snapshot.</summary>
     public LogIndex IndexMin { get; set; }
 
     /// <summary>Reads the snapshot with all its parts, and returns whether the group can run with it.</summary>
@@ -109,7 +109,7 @@ internal sealed class SuspectSnapshot(
     {
         if (group.LacksSnapshot)
         {
-            // Every member of the cluster is in the first group.
+            // Use the members of group 1, because every member of the cluster is in that group.
             Invariant.Check(group.Id != GroupInfo.First);
             return new SuspectSnapshot(log, log.Group(GroupInfo.First), self, progress, logger, time).FindOthers(directory);
         }
@@ -228,7 +228,7 @@ internal sealed class SuspectSnapshot(
             directory.Load(MemberDirectory.Cut(state, out var rest));
             RequireSameHistory(fetched.Metadata.Index, directory.Terms);
 
-            // The first snapshot of a placement group has only its members.
+            // The first snapshot of a group other than group 1 has only its members, and no state to check.
             if (rest.Length > 0 || fetched.Metadata.Index.Value != GroupEpoch.Start(GroupEpoch.Of(fetched.Metadata.Index)))
             {
                 machine.Check(rest);
@@ -257,7 +257,7 @@ internal sealed class SuspectSnapshot(
         Require(terms.Contradicts(index, term) ? $"it lacks entry {index}, which this node has committed" : null);
     }
 
-    /// <summary>Whether the log can tell if its entries after a fetched snapshot continue that snapshot.</summary>
+    /// <summary>Whether it is known if the log's entries after a fetched snapshot belong to the same history as that snapshot.</summary>
     /// <remarks>
     /// The log has entries up to 30, and has committed 10. The snapshot ends at entry 20 of term 4. If the own entry 20 has term 4, entries
     /// 21 to 30 stay. If it has term 3, they go. If its term is lost, keeping them could mix two histories, and dropping them could lose
@@ -291,7 +291,7 @@ internal sealed class SuspectSnapshot(
             group.Offer(fetched);
         }
 
-        // In the remaining case, the snapshot ends behind a damaged entry. The next start finds its file, and drops the entries that it
+        // In the remaining case, the snapshot ends after a damaged entry. The next start finds its file, and drops the entries that it
         // contains.
         log.Snapshots.Prune(group);
     }

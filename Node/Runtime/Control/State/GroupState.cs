@@ -13,8 +13,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Host.Control.State;
 
 /// <summary>
-/// The replicated state of a group: its queues, and beside them at most one machine of the application. Each entry goes to one of the two,
-/// and a snapshot has both. The level, the dates and the digest of the group are in the queues.
+/// The replicated state of a group: its queues, and beside them at most one state machine of the application. Each entry goes to one of the
+/// two, and a snapshot has both. The queues also hold the group's cluster level (format version), its clock state and its digest (state
+/// hash).
 /// </summary>
 /// <param name="payloads">Where the queues store the payloads of their messages.</param>
 /// <param name="memory">Is charged for the state; null outside a node.</param>

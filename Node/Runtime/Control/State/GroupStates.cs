@@ -18,10 +18,15 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Control.State;
 
-/// <summary>The states of this node, one for each replica. They share the memory for payloads.</summary>
+/// <summary>
+/// The replicated states of this node, one for each Raft group of which it has a replica. They share the memory for payloads. The first
+/// group is group 1; all others are placement groups. An outbox is an internal queue of messages for another group.
+/// </summary>
 internal sealed class GroupStates : IReplicaHost, IDisposable
 {
-    /// <summary>Ticks without a request after which a group sleeps: two seconds at the default tick. Waking it takes no time.</summary>
+    /// <summary>
+    /// Ticks without a request after which a group stops its heartbeats (quiesces): two seconds at the default tick. Waking takes no time.
+    /// </summary>
     private const int QuiesceTicks = 40;
 
     /// <summary>
@@ -64,23 +69,24 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
     /// <summary>The machines of the application, which placement groups can have.</summary>
     public MachineCatalog? Catalog { get; init; }
 
-    /// <summary>The memory of all machines.</summary>
+    /// <summary>The memory of the states of all groups.</summary>
     public StateMemory Memory { get; }
 
-    /// <summary>The machine of the first group.</summary>
+    /// <summary>The state of the first group.</summary>
     public GroupState First { get; }
 
     /// <inheritdoc cref="PayloadOptions.Damaged"/>
     public event Action? Damaged;
 
-    /// <summary>Whether a machine has found damage, also before <see cref="Damaged"/> was set.</summary>
+    /// <summary>Whether the state of a group has found damage, even before <see cref="Damaged"/> had a subscriber.</summary>
     public bool HasFoundDamage { get; private set; }
 
-    /// <summary>All machines. Safe for concurrent use.</summary>
+    /// <summary>The states of all groups. Safe for concurrent use.</summary>
     public IEnumerable<GroupState> Machines => _placed.Values.Select(static one => one.Machine).Prepend(First);
 
     /// <summary>
-    /// Reports each replica of a placement group with its machine, and later with null at its end. Must be called on the loop.
+    /// Calls <c>changed</c> with each replica of a placement group and its state, and again with a null state when the replica is removed.
+    /// Must be called on the Raft loop.
     /// </summary>
     public void Watch(Action<RaftGroup, GroupState?> changed)
     {
@@ -92,7 +98,7 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
         }
     }
 
-    /// <summary>The queues of all machines, the oldest of each first. Must be called on the loop.</summary>
+    /// <summary>The queues of all groups, with the oldest queues of each group first. Must be called on the Raft loop.</summary>
     public QueueSum[] ListQueues() =>
         [
             .. from replica in _placed.Select(static one => (Id: one.Key, one.Value.Machine)).Prepend((Id: GroupInfo.First, Machine: First))

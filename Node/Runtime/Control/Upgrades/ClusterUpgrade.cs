@@ -14,8 +14,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Control.Upgrades;
 
 /// <summary>
-/// Reports and raises the cluster level. Raising has two phases. First every member marks its data folder, so that no older release can
-/// start on it. Only then does the command enter the logs. So no older release ever applies it. Safe for concurrent use.
+/// Reports and raises the cluster level: the version of the replicated behaviour and data format. Raising has two phases. First every
+/// member marks its data folder, so that no older release can start on it. Only then does the command enter the logs. So no older release
+/// ever applies it. Safe for concurrent use.
 /// </summary>
 /// <param name="first">The first group, which has all members.</param>
 /// <param name="folder">The level of this node's data folder.</param>
@@ -49,7 +50,7 @@ internal sealed class ClusterUpgrade(
         Release? ReleaseOf(NodeId member) => member == peers.Self ? Release : replicas.Find(one => one.Node == member)?.Release;
     }
 
-    /// <summary>Takes every group to the highest level that a member supports. If it is interrupted, it can be repeated.</summary>
+    /// <summary>Raises every group to the highest level that a member supports. If it is interrupted, it can be repeated.</summary>
     /// <exception cref="WetwareException">A member does not support that level or does not answer, or a group has no leader.</exception>
     public async Task<UpgradeStatus> FinalizeAsync(CancellationToken stop)
     {
@@ -78,14 +79,14 @@ internal sealed class ClusterUpgrade(
         return status with { Level = status.Target };
     }
 
-    /// <summary>Takes a group to a level that the cluster has reached.</summary>
+    /// <summary>Raises a group to a level that the cluster has already reached.</summary>
     public async Task RaiseAsync(GroupId group, int level, CancellationToken stop)
     {
         var reply = await router.ExecuteAsync(QueueCommand.RaiseLevel(level).In(group), stop).ConfigureAwait(false);
         Invariant.Check(reply.Status == QueueStatus.Ok);
     }
 
-    /// <summary>Marks this node's data folder for the member that finalizes.</summary>
+    /// <summary>Marks this node's data folder with a level, at the request of the member that finalizes an upgrade.</summary>
     /// <exception cref="WetwareException">The caller is not a member, the level is not supported, or the disk has failed.</exception>
     public void Mark(PeerId caller, int level)
     {
@@ -102,7 +103,9 @@ internal sealed class ClusterUpgrade(
             ? $"member {member.Node} runs Wetware {release}, which supports levels up to {release.LevelMax}"
             : $"member {member.Node} does not answer";
 
-    /// <summary>The status with the current members, if nothing stands in the way of finalizing.</summary>
+    /// <summary>
+    /// The status with the current members. Throws if something prevents finalizing, such as an old release or a split in progress.
+    /// </summary>
     private async Task<UpgradeStatus> ReadyStatusAsync(CancellationToken stop)
     {
         // The read is linearizable, so this node knows all members afterwards.

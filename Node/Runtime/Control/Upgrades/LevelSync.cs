@@ -6,8 +6,9 @@ using Wetware.Host.Platform.Loops;
 namespace Wetware.Host.Control.Upgrades;
 
 /// <summary>
-/// Brings this node's data folder, and the groups that it leads, to the highest level of its replicas. A new placement group starts at
-/// level 1, a new member learns the level from its first snapshot, and finalizing can be interrupted. Safe for concurrent use.
+/// Raises this node's data folder, and the Raft groups that it leads, to the highest cluster level (format version) among its replicas.
+/// They can be behind, because a new group starts at level 1, a new member learns the level from its first snapshot, and finalizing can be
+/// interrupted. Safe for concurrent use.
 /// </summary>
 internal sealed class LevelSync : IAsyncDisposable
 {
@@ -16,7 +17,7 @@ internal sealed class LevelSync : IAsyncDisposable
     private readonly ClusterUpgrade _upgrade;
     private readonly BackgroundJob _job;
 
-    /// <summary>The level of the first machine. The status of its group shows it only after the turn of the loop.</summary>
+    /// <summary>The level of group 1's state. The group's status shows it only after the current iteration of the Raft loop.</summary>
     private volatile int _observed;
 
     public LevelSync(RaftGroups groups, FolderLevel folder, ClusterUpgrade upgrade, JobSupervisor jobs)
@@ -30,7 +31,7 @@ internal sealed class LevelSync : IAsyncDisposable
     /// <summary>Called when a replica has started.</summary>
     public void Wake() => _job.Wake();
 
-    /// <summary>Called when the machine of the first group has another level.</summary>
+    /// <summary>Called when the level of group 1's state has changed.</summary>
     public void Observe(int level)
     {
         _observed = level;

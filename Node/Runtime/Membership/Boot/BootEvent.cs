@@ -8,6 +8,6 @@ internal readonly record struct BootEvent
     /// <summary>A datagram that one of the node's sockets received.</summary>
     public BootDatagram? Datagram { get; init; }
 
-    /// <summary>The node's addresses. From now on, it answers questions.</summary>
+    /// <summary>The node's addresses. Once they are set, the node answers the discovery requests of others.</summary>
     public IReadOnlyList<Multiaddr>? Addresses { get; init; }
 }

@@ -8,7 +8,7 @@ using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
 
-/// <summary>Finds a node for a client. It sends questions and does not answer those of others.</summary>
+/// <summary>Discovers a node for a client. It sends discovery requests, and does not answer those of others.</summary>
 public static class BootFinder
 {
     /// <summary>Searches in all the given ways until a node answers.</summary>

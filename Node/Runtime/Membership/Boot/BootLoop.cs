@@ -13,12 +13,12 @@ namespace Wetware.Host.Membership.Boot;
 
 /// <summary>
 /// Searches for peers in all configured ways until one is found, and again when all peers are lost. Answers the searches of other nodes.
-/// Runs on one loop. Owns its sockets.
+/// A question is a discovery request, and a pass asks every target once. Runs on an event loop of its own, the boot loop. Owns its sockets.
 /// </summary>
 internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 {
     /// <summary>
-    /// The number of datagrams that can wait for the loop. Further ones are dropped, and their senders repeat the question.
+    /// The number of datagrams that can wait for the boot loop. Further ones are dropped, and their senders repeat the question.
     /// </summary>
     private const int DatagramsMax = 1_024;
 
@@ -33,7 +33,10 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     /// </summary>
     private const ulong FoundingMs = 3_500;
 
-    /// <summary>The longest pause between passes in milliseconds while the node waits for a result, and later.</summary>
+    /// <summary>
+    /// The longest pause between passes, in milliseconds: <c>UrgentPauseMs</c> while the node waits for a result, and <c>PauseMs</c>
+    /// otherwise.
+    /// </summary>
     private const ulong UrgentPauseMs = 1_000;
     private const ulong PauseMs = 15_000;
 
@@ -72,9 +75,9 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     /// <param name="key">The key that signs packets. Owned.</param>
     /// <param name="ns">The cluster.</param>
-    /// <param name="seed">Decides the order of crawls.</param>
+    /// <param name="seed">Decides the order in which the addresses of a network are scanned.</param>
     /// <param name="admission">Decides which peers get an answer.</param>
-    /// <param name="jobs">Watches the search.</param>
+    /// <param name="jobs">Supervises the tasks of the search.</param>
     /// <param name="logger">The logger for the peers that are found.</param>
     public BootLoop(PeerKey key, string ns, ulong seed, IAdmission admission, JobSupervisor jobs, ILogger logger)
     {
@@ -86,19 +89,21 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         _admission = admission;
     }
 
-    /// <summary>Watches the search.</summary>
+    /// <summary>Supervises the tasks of the search.</summary>
     public JobSupervisor Jobs { get; }
 
     /// <summary>The network of the node; for a client, that of the system.</summary>
     public NodeNetwork Network { get; init; } = new();
 
-    /// <summary>Called on the loop with every found address.</summary>
+    /// <summary>Called on the boot loop with every found address.</summary>
     public event Action<Multiaddr>? WhenFound;
 
     /// <inheritdoc cref="BootResponder.IsMember"/>
     public Func<PeerId, bool> IsMember { get; init; } = static _ => false;
 
-    /// <summary>Returns whether this node is the one that looks for other clusters with the name of its own. Called on the loop.</summary>
+    /// <summary>
+    /// Returns whether this node is the one that looks for other clusters with the name of its own. Called on the boot loop.
+    /// </summary>
     public Func<bool> Probes { get; init; } = static () => false;
 
     /// <summary>The configured addresses. They do not change after <see cref="Start"/>.</summary>
@@ -114,7 +119,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private ulong Now => (ulong)(_loop?.Now ?? 0);
 
-    /// <summary>Adds the places of a node, as far as they are in its scope.</summary>
+    /// <summary>Adds the targets that a node searches, limited to the networks from which the node can be reached.</summary>
     /// <exception cref="WetwareException">A place cannot be searched.</exception>
     public void Add(IReadOnlyList<BootTarget> targets, BootScope scope)
     {
@@ -165,8 +170,8 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         _places.Add((target, BootSocket.Open(target, answers, Network, Jobs.Time, scope)));
     }
 
-    /// <summary>Begins to look.</summary>
-    /// <param name="isAlone">Returns whether the node knows no other member. Called on the loop.</param>
+    /// <summary>Starts the search.</summary>
+    /// <param name="isAlone">Returns whether the node knows no other member. Called on the boot loop.</param>
     public void Start(Func<bool> isAlone)
     {
         _isAlone = isAlone;
@@ -176,7 +181,9 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         }
     }
 
-    /// <summary>Without a search of its own, the loop starts with the first question of another node.</summary>
+    /// <summary>
+    /// Starts the boot loop if necessary. If this node searches nowhere, that happens at the first question from another node.
+    /// </summary>
     /// <returns>Null before <see cref="Start"/>, or if it was disposed without a loop.</returns>
     private EventLoop<BootEvent>? EnsureStarted()
     {
@@ -438,8 +445,8 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
             return true;
         }
 
-        // Accept a peer whose certificate has the same signer as this node's. A new node learns only from the cluster that this
-        // signer has succeeded the authority.
+        // Accept a peer whose certificate has the same signer as this node's. The signer may be a successor of the configured authority,
+        // which a new node learns only after it has joined.
         if (
             !packet.Certificate.IsEmpty
             && !_key.Certificate.IsEmpty

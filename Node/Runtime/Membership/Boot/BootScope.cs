@@ -38,7 +38,7 @@ internal sealed class BootScope(IReadOnlyList<Socket> sockets, bool isForwarded)
             )
         );
 
-    /// <summary>The node's socket that has the port of a group on all addresses; null if there is none.</summary>
+    /// <summary>The node's socket that is bound to the wildcard address and the port of a multicast group; null if there is none.</summary>
     public Socket? FindHolder(IPEndPoint group) =>
         sockets.ElementAtOrDefault(
             Array.FindIndex(_bound, one => IsWildcard(one) && one.Port == group.Port && one.AddressFamily == group.AddressFamily)

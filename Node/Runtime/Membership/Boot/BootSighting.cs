@@ -3,7 +3,7 @@ using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
 
-/// <summary>A boot packet that was seen on the network.</summary>
+/// <summary>A boot (peer discovery) packet that was seen on the network.</summary>
 /// <param name="Packet">The packet; null if its signature or its content is invalid.</param>
 /// <param name="Fault">Why it is invalid.</param>
 /// <param name="Bytes">Its size.</param>

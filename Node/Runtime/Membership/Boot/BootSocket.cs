@@ -6,7 +6,7 @@ using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
 
-/// <summary>A datagram socket for boot packets: in a multicast group, or for questions to single addresses.</summary>
+/// <summary>A UDP socket for boot (peer discovery) packets: in a multicast group, or for requests to single addresses.</summary>
 internal sealed class BootSocket : IDisposable
 {
     /// <summary>One byte more than the largest packet, to detect longer ones.</summary>
@@ -25,9 +25,9 @@ internal sealed class BootSocket : IDisposable
     public IPEndPoint? Group => _group?.EndPoint;
 
     /// <summary>Opens the socket that a target needs.</summary>
-    /// <param name="target">Not static.</param>
+    /// <param name="target">The place to search. It must not be the fixed address of a peer.</param>
     /// <param name="answers">
-    /// Whether other nodes must reach the socket: a crawl of a network asks the target's port at every address.
+    /// Whether other nodes must reach the socket: a scan of a network asks the target's port at every address.
     /// </param>
     /// <param name="network">The network.</param>
     /// <param name="time">The clock.</param>
@@ -84,7 +84,7 @@ internal sealed class BootSocket : IDisposable
         }
         catch (SocketException)
         {
-            // The question will be repeated.
+            // The discovery request will be repeated.
         }
         catch (ObjectDisposedException)
         {

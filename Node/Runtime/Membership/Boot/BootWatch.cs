@@ -14,10 +14,12 @@ public static class BootWatch
     /// <summary>The number of packets that wait for a slow reader. Then the oldest are dropped.</summary>
     private const int PacketsMax = 1_024;
 
-    /// <summary>Milliseconds between two bursts of questions to a network.</summary>
+    /// <summary>Milliseconds between two bursts of discovery requests to a network.</summary>
     private const int TickMs = 50;
 
-    /// <summary>Yields every boot packet in a multicast group or for the port of a crawl, until it is cancelled.</summary>
+    /// <summary>
+    /// Yields every discovery packet that is sent to a multicast group or to the port of a network scan, until it is cancelled.
+    /// </summary>
     /// <param name="target">Where, such as <see cref="BootTarget.Default"/>.</param>
     /// <param name="asker">Asks once at the start, so that the running nodes of its cluster answer; null to send nothing.</param>
     /// <param name="cancellationToken">Ends the sequence.</param>
@@ -57,7 +59,7 @@ public static class BootWatch
         }
     }
 
-    /// <summary>Parses the place of packets.</summary>
+    /// <summary>Parses the target on which packets are watched.</summary>
     /// <exception cref="WetwareOptionsException">The target has no packets to receive.</exception>
     internal static BootTarget Parse(string target) =>
         !BootTarget.TryParse(target, out var parsed, out var error) ? throw new WetwareOptionsException($"'{target}': {error}")
@@ -65,7 +67,7 @@ public static class BootWatch
             ? throw new WetwareOptionsException($"'{target}' is the address of a peer; use a multicast group or the port of a crawl")
         : parsed;
 
-    /// <summary>Asks a group, or each address of a network at the pace of a node.</summary>
+    /// <summary>Sends a discovery request to a multicast group, or to each address of a network at the same rate as a node does.</summary>
     private static Task AskAsync(BootTarget target, BootSocket socket, PeerKey key, string ns, CancellationToken cancellationToken)
     {
         if (socket.Group is { } group)

@@ -63,7 +63,7 @@ internal sealed class MulticastGroup
             );
     }
 
-    /// <summary>Lets other sockets bind the port of one that is not bound yet.</summary>
+    /// <summary>Lets other sockets bind the same port as this socket, which must not be bound yet.</summary>
     public static void SharePort(Socket socket)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, optionValue: true);
@@ -106,14 +106,14 @@ internal sealed class MulticastGroup
             }
             catch (SocketException)
             {
-                // The question will be repeated, and the other interfaces may work.
+                // The request will be repeated, and the other interfaces may work.
             }
         }
     }
 
     /// <summary>
-    /// Returns false if a node has the port for itself, as on Windows. That node then receives the group's datagrams on its own socket,
-    /// and answers to the port from which this one asks.
+    /// Binds the socket. Returns false if a node has bound the port exclusively, as on Windows. That node then receives the group's
+    /// datagrams on its own socket, and replies to the ephemeral port that this socket binds instead.
     /// </summary>
     private bool Bind()
     {

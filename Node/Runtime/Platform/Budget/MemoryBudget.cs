@@ -2,8 +2,8 @@ namespace Wetware.Host.Platform.Budget;
 
 /// <summary>
 /// The bytes of managed memory that one node can take, in named parts. Invariant: <see cref="Parts"/> add up to at most <see
-/// cref="Total"/>. Each other share is within the part that its comment names. Many users also have a fixed limit, which is lower when
-/// there is much memory.
+/// cref="Total"/>. Each other share is within the part that its comment names. Many consumers of a share also have a fixed limit, which is
+/// lower when there is much memory.
 /// </summary>
 /// <param name="Total">The bytes of all parts.</param>
 internal readonly record struct MemoryBudget(long Total)
@@ -29,13 +29,13 @@ internal readonly record struct MemoryBudget(long Total)
     /// <summary>Queries that wait for their turn.</summary>
     public long WaitingQueries => PerMille(33);
 
-    /// <summary>The values of anchors, and half as much for their paths.</summary>
+    /// <summary>The values of anchors (named slots in a node's memory). Their paths may take half as much again.</summary>
     public long Anchors => PerMille(24);
 
     /// <summary>The values in channels.</summary>
     public long Channels => PerMille(20);
 
-    /// <summary>Subscriptions to topics, and as much for the messages of slow subscribers.</summary>
+    /// <summary>Subscriptions to topics. The messages that wait for slow subscribers may take as much again.</summary>
     public long Topics => PerMille(36);
 
     /// <summary>The cache for bytecode.</summary>
@@ -54,13 +54,16 @@ internal readonly record struct MemoryBudget(long Total)
     /// <summary>Within <see cref="State"/>: recent changes of keys, for watches.</summary>
     public long KeyHistory => Total / 16;
 
-    /// <summary>Within <see cref="State"/>: the stored replies to leases.</summary>
+    /// <summary>Within <see cref="State"/>: replies to lease commands, which are kept to answer retries.</summary>
     public long Replies => Total / 8;
 
     /// <summary>Within <see cref="State"/>: keys and the index of messages. A new snapshot doubles them for a moment.</summary>
     public long Index => Total / 3;
 
-    /// <summary>Within <see cref="Index"/>: what clients can fill. They are refused first, so that keys can still be revoked.</summary>
+    /// <summary>
+    /// Within <see cref="Index"/>: the part that clients can fill. The rest is kept for the cluster's own writes, so that keys can still be
+    /// revoked.
+    /// </summary>
     public long ClientIndex => Total / 4;
 
     /// <summary>Returns the budget of an option: the heap limit for zero, and never more than that.</summary>

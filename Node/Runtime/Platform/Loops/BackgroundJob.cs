@@ -1,10 +1,10 @@
 namespace Wetware.Host.Platform.Loops;
 
 /// <summary>
-/// Upkeep that runs when it is woken, and then at an interval until it has nothing more to look after. So a node that does not use a
-/// service pays nothing for it. A failed round is repeated. Safe for concurrent use.
+/// A background job that runs a round when it is woken, and then at an interval until a round reports that no work is left. So a node that
+/// does not use a service pays nothing for it. A failed round is repeated. Safe for concurrent use.
 /// </summary>
-/// <param name="name">What it looks after, for the log.</param>
+/// <param name="name">The job's name, for the log.</param>
 /// <param name="interval">The longest pause between rounds. The shortest is a tenth of it.</param>
 /// <param name="round">Returns whether another round is needed.</param>
 /// <param name="jobs">Learns of failures.</param>

@@ -4,9 +4,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Host.Platform.Loops;
 
 /// <summary>
-/// Runs the turns of one body, on one thread at a time: when events arrive, and at each tick. The thread that posts an event to an idle
-/// loop can run its turns (see <see cref="Turns"/>). Otherwise, the loop's own thread does. If a turn throws, the loop ends, because the
-/// body may be in an inconsistent state.
+/// An event loop. It runs a turn (one iteration of its body) when events arrive and at each tick, on one thread at a time. The thread that
+/// posts an event to an idle loop can run its turns (see <see cref="Turns"/>). Otherwise, the loop's own thread does. If a turn throws, the
+/// loop ends, because the body may be in an inconsistent state.
 /// </summary>
 /// <typeparam name="T">The events.</typeparam>
 internal sealed class EventLoop<T> : ILoop, IDisposable
@@ -26,7 +26,8 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     private long _nextTick;
     private volatile bool _isStopping;
 
-    // The thread in a turn, or 0, and the time of that turn. A thread reads its own id here only during its own turn.
+    // The id of the thread that runs the current turn, or 0, and the turn's start time. A thread sees its own id here only during its own
+    // turn.
     private int _turnThread;
     private long _turnTime;
 

@@ -4,9 +4,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Host.Platform.Loops;
 
 /// <summary>
-/// Bounds the garbage of a process that has asked for it. Peers can cause much of it, and the garbage collector alone lets it become
-/// several times as large as what is in use. It also keeps the free memory after a burst, and an idle process rarely collects. This is the
-/// only class that forces collections. Safe for concurrent use.
+/// Forces garbage collections to bound the heap, in a process that has opted in. Peers can cause much garbage, and the garbage collector
+/// alone lets it grow to several times the live data. The collector also keeps free memory after a burst, and rarely runs in an idle
+/// process. This is the only class that forces collections. Safe for concurrent use.
 /// </summary>
 /// <param name="isTrimmed">If false, no method has an effect.</param>
 /// <param name="guard">Runs the compaction.</param>
@@ -52,7 +52,7 @@ internal sealed class Heap(bool isTrimmed, Guard guard)
         }
     }
 
-    /// <summary>Looks after the heap until it is cancelled.</summary>
+    /// <summary>Samples the heap regularly, and collects or compacts it when needed, until it is cancelled.</summary>
     public async Task WatchAsync(TimeProvider time, Pulse pulse, CancellationToken stop)
     {
         if (!isTrimmed)

@@ -3,16 +3,16 @@ namespace Wetware.Host.Platform.Loops;
 /// <summary>What the garbage collector says about the heap, in bytes.</summary>
 internal readonly record struct HeapFigures
 {
-    /// <summary>The number of the last collection of everything; 0 before the first one.</summary>
+    /// <summary>The index of the last full collection; 0 before the first one.</summary>
     public long Collection { get; init; }
 
-    /// <summary>What was in use after it.</summary>
+    /// <summary>The bytes that survived the last full collection.</summary>
     public long Live { get; init; }
 
-    /// <summary>What is in use now, and garbage.</summary>
+    /// <summary>The bytes that are allocated now, including garbage.</summary>
     public long Used { get; init; }
 
-    /// <summary>What the heap takes from the system.</summary>
+    /// <summary>The bytes that the heap has committed.</summary>
     public long Committed { get; init; }
 
     /// <summary>Everything that was allocated since the start of the process.</summary>

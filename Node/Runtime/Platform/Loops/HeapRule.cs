@@ -7,24 +7,27 @@ namespace Wetware.Host.Platform.Loops;
 internal sealed class HeapRule
 {
     /// <summary>
-    /// Bytes of garbage at which everything is collected. The garbage collector's own budget for young objects is up to 16 MiB, on which
-    /// this must not act.
+    /// Bytes of garbage that trigger a full collection. It is above the collector's own budget for young objects, up to 16 MiB, which must
+    /// not trigger one.
     /// </summary>
     public const long GarbageBytesMax = 24L << 20;
 
-    /// <summary>The part of a large heap that can be garbage too: collecting it takes longer.</summary>
+    /// <summary>The allowed garbage grows by the live bytes divided by this number, because collecting a large heap takes longer.</summary>
     public const int LiveShare = 4;
 
-    /// <summary>Bytes of free memory and garbage for which a quiet process is compacted.</summary>
+    /// <summary>A quiet process is compacted once its free memory and garbage exceed this many bytes.</summary>
     public const long SpareBytesQuiet = 16L << 20;
 
-    /// <summary>The same for a busy process. It must also be more than what is in use.</summary>
+    /// <summary>A busy process is compacted once its free memory and garbage exceed both this many bytes and its live bytes.</summary>
     public const long SpareBytesBusy = 40L << 20;
 
     /// <summary>Bytes of the largest heap that is compacted. All threads are paused for some tens of milliseconds.</summary>
     public const long CompactedBytesMax = 128L << 20;
 
-    /// <summary>The same for a quiet process of whose memory a third is free. The pause stays well below an election timeout.</summary>
+    /// <summary>
+    /// Bytes of the largest heap that is compacted if the process is quiet and a third of its memory is free. The pause stays well below an
+    /// election timeout.
+    /// </summary>
     public const long CompactedQuietBytesMax = 512L << 20;
 
     /// <summary>

@@ -5,9 +5,9 @@ internal enum HeapWork
 {
     None,
 
-    /// <summary>Collect everything while all threads continue.</summary>
+    /// <summary>Run a full collection in the background.</summary>
     Collect,
 
-    /// <summary>Collect everything and return free memory to the system. All threads wait.</summary>
+    /// <summary>Run a blocking full collection, and return free memory to the system.</summary>
     Compact,
 }

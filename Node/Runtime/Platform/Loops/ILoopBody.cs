@@ -1,10 +1,15 @@
 namespace Wetware.Host.Platform.Loops;
 
-/// <summary>The content of an <see cref="EventLoop{T}"/>. Its methods are called by one thread at a time, and must not wait.</summary>
+/// <summary>
+/// The logic that runs in each turn (iteration) of an <see cref="EventLoop{T}"/>. Its methods are called by one thread at a time, and must
+/// not wait.
+/// </summary>
 /// <typeparam name="T">The events.</typeparam>
 internal interface ILoopBody<T>
 {
-    /// <summary>The intervals from the last tick to the next. A body with nothing to time saves wake-ups with more than one.</summary>
+    /// <summary>
+    /// The number of tick intervals until the next tick. A body without pending timeouts can return more than 1 to save wake-ups.
+    /// </summary>
     int TickSpan => 1;
 
     /// <summary>Called before each turn, while further events may still arrive for it.</summary>
@@ -15,7 +20,7 @@ internal interface ILoopBody<T>
     /// <param name="arrived">
     /// The events in the order of their arrival. Valid during the call. If it throws, those that it has left go to <see cref="End"/>.
     /// </param>
-    /// <param name="isTick">Whether a tick is over.</param>
+    /// <param name="isTick">Whether a tick is due in this turn.</param>
     void Turn(List<T> arrived, bool isTick);
 
     /// <summary>Ends the body. There is no turn after this.</summary>

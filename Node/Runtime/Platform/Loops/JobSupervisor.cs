@@ -6,7 +6,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Platform.Loops;
 
-/// <summary>Watches the background jobs of a node. It logs each failure, and keeps a condition for it. Safe for concurrent use.</summary>
+/// <summary>
+/// Watches the background jobs of a node. It logs each failure, and keeps a health condition for it. Safe for concurrent use.
+/// </summary>
 internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
 {
     /// <summary>Rounds in a row that may fail for an expected reason, such as an election, before that is a condition.</summary>
@@ -35,9 +37,11 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
     public IEnumerable<HealthCondition> Conditions => _failed.Values;
 
     /// <summary>Watches a job. The node continues without one that has died.</summary>
-    /// <param name="name">What it looks after.</param>
+    /// <param name="name">The job's name.</param>
     /// <param name="job">The running job.</param>
-    /// <param name="stop">The job's own signal to end. Any other cancellation is a death, such as a timeout that has escaped.</param>
+    /// <param name="stop">
+    /// The job's own signal to end. Any other cancellation counts as a failure, such as a timeout that has escaped.
+    /// </param>
     /// <returns>Completes with the job, and never fails.</returns>
     public async Task WatchAsync(string name, Task job, CancellationToken stop)
     {
@@ -80,7 +84,9 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
     /// <summary>Called when a job works again, or is no longer needed.</summary>
     public void Clear(string name) => _failed.TryRemove(name, out _);
 
-    /// <summary>Called when the node stops, which takes away what its jobs use.</summary>
+    /// <summary>
+    /// Called when the node stops. Jobs then lose their resources, so their cancellations and disposal errors are no longer reported.
+    /// </summary>
     public void Stop() => _isStopping = true;
 
     private void Fail(Exception failure)

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Host.Platform.Loops;
 
 /// <summary>
-/// The waiting events of a loop, and its ownership. One thread at a time owns the loop: a thread gets it by posting to an idle loop, and
-/// keeps it until the mailbox is empty. Posting never blocks. Taking clears the whole mailbox, so that a loop that is behind catches up in
-/// one batch.
+/// The waiting events of an event loop, and which thread runs that loop. One thread at a time owns the loop: a thread gets it by posting to
+/// an idle loop, and keeps it until the mailbox is empty. Posting never blocks. Taking clears the whole mailbox, so that a loop that is
+/// behind catches up in one batch.
 /// </summary>
 /// <param name="offersMax">The number of events at which <see cref="TryOffer"/> rejects more.</param>
 internal sealed class Mailbox<T>(int offersMax)
@@ -17,7 +17,7 @@ internal sealed class Mailbox<T>(int offersMax)
     private bool _isClosed;
     private int _count;
 
-    // Conservation: every event that arrived was taken or is waiting.
+    // Invariant: <c>_arrived</c> is <c>_handedOut</c> plus the number of waiting events, so no event is lost.
     private long _arrived;
     private long _handedOut;
 

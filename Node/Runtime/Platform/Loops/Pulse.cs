@@ -4,22 +4,22 @@ using Wetware.Core.Threading;
 namespace Wetware.Host.Platform.Loops;
 
 /// <summary>
-/// Wakes the upkeep of a node from the tick of its Raft loop. Each wait ends at a whole multiple of its interval, so all of them wake the
-/// host's thread pool together. A timer of the runtime costs about five more wake-ups each time that it fires, which is more than the
-/// upkeep itself. Safe for concurrent use.
+/// A shared timer for a node's periodic background work (upkeep), driven by the tick of its Raft loop. Each wait ends at a whole multiple
+/// of its interval, so all of them wake the host's thread pool together. A .NET timer costs about five more wake-ups each time
+/// that it fires, which is more than the upkeep itself. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Upkeep must go on when the loop has ended or hangs: a node with a failed disk still drops revoked clients. So a timer stands behind the
-/// tick. For example, the last tick is at 7.9 s, and a wait is due at 8 s. The timer ends it at 11 s, and later waits on time.
+/// Upkeep must go on when the Raft loop has ended or hangs: a node with a failed disk still drops revoked clients. So a .NET timer serves
+/// as a fallback. For example, the last tick is at 7.9 s, and a wait is due at 8 s. The timer ends it at 11 s, and later waits on time.
 /// </remarks>
 internal sealed class Pulse
 {
-    /// <summary>The loop counts as ticking for this long after a tick. An idle loop ticks at least every 250 ms.</summary>
+    /// <summary>The Raft loop counts as ticking for this long after a tick. An idle loop ticks at least every 250 ms.</summary>
     private const long TickingMilliseconds = 500;
 
     /// <summary>
-    /// How long the fallback timer lets a due wait be ended by a tick instead. The runtime wakes up at a timer's original time even
-    /// if the timer was postponed, so a shorter grace would bring those wake-ups back.
+    /// How long the fallback timer waits beyond a due time, so that a tick can end the wait first. .NET wakes up at a timer's original time
+    /// even if the timer was postponed, so a shorter grace would bring those wake-ups back.
     /// </summary>
     private const long GraceMilliseconds = 3_000;
 
@@ -42,7 +42,7 @@ internal sealed class Pulse
 
     private long Now => _time.GetElapsedTime(0).Ticks / TimeSpan.TicksPerMillisecond;
 
-    /// <summary>Waits for the first tick from the next multiple of an interval on. That can be before a whole interval has passed.</summary>
+    /// <summary>Waits for the first tick at or after the next multiple of an interval. The wait can be shorter than the interval.</summary>
     public Task NextAsync(TimeSpan interval, CancellationToken stop)
     {
         var period = (long)interval.TotalMilliseconds;
@@ -65,7 +65,7 @@ internal sealed class Pulse
         }
     }
 
-    /// <summary>Called at each tick of the loop. The upkeep continues on the thread pool, because it can block.</summary>
+    /// <summary>Called at each tick of the Raft loop. The upkeep continues on the thread pool, because it can block.</summary>
     public void Tick()
     {
         var now = Now;

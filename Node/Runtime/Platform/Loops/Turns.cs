@@ -4,9 +4,9 @@ using Wetware.Core;
 namespace Wetware.Host.Platform.Loops;
 
 /// <summary>
-/// Decides which thread runs a loop's turns. The thread that posts an event to an idle loop runs them itself, because waking another thread
-/// takes longer than most turns. After many turns, it passes the loop to the loop's own thread. A thread that is running user code passes
-/// it on at once.
+/// Decides which thread runs the turns (iterations) of an event loop. The thread that posts an event to an idle loop runs them itself,
+/// because waking another thread takes longer than most turns. After many turns, it passes the loop to the loop's own thread. A thread that
+/// is running user code passes it on at once.
 /// </summary>
 internal static class Turns
 {

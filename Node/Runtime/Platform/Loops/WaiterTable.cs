@@ -116,7 +116,7 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
 
     private sealed class Waiters : LinkedList<Waiter>
     {
-        /// <summary>The count of the last wake since one was added.</summary>
+        /// <summary>The number of available items at the last wake. It is reset to zero when a waiter is added.</summary>
         public ulong Available { get; set; }
     }
 

@@ -76,7 +76,7 @@ internal sealed class ConnectionServer(
         }
     }
 
-    /// <summary>Closes the connections of peers that are now rejected.</summary>
+    /// <summary>Closes the connections of peers that the admission check no longer accepts.</summary>
     public void CloseRefused(IAdmission admission)
     {
         foreach (var (connection, (peer, remote, _)) in _connections)

@@ -14,7 +14,7 @@ internal static partial class Descriptors
     private const int OpenFilesLinux = 7;
     private const int OpenFilesMac = 8;
 
-    /// <summary>The limit of the process; very large if the system does not report one.</summary>
+    /// <summary>The process's limit on open file descriptors; very large if the system does not report one.</summary>
     public static int Max { get; } = ReadMax();
 
     /// <summary>The number of descriptors that are reserved for the node itself.</summary>

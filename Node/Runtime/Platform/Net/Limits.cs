@@ -13,8 +13,8 @@ internal static class Limits
     public const int StrangersMax = 1_024;
 
     /// <summary>
-    /// Connections of clients, which are not nodes of the cluster: three eighths are left for nodes and for connections without a login.
-    /// One more is closed.
+    /// Connections of clients (peers that are not nodes). Three eighths of all connections are left for nodes and for connections without a
+    /// login. Further client connections are closed.
     /// </summary>
     public const int ClientsMax = 2_560;
 
@@ -51,8 +51,8 @@ internal static class Limits
     public const int HandshakeSecondsMax = 15;
 
     /// <summary>
-    /// Seconds that a connection without a login is sure to have while descriptors are scarce. Then it makes room for others, which may be
-    /// peers.
+    /// Seconds for which a connection without a login is kept even while file descriptors are scarce. Then it is closed to make room for
+    /// others.
     /// </summary>
     public const int StrangerSecondsScarce = 1;
 
@@ -68,7 +68,8 @@ internal static class Limits
     public const int SilenceSecondsMax = 30;
 
     /// <summary>
-    /// Descriptors that are reserved at least: for the log, some peers and the runtime. No connections are accepted until there are more.
+    /// The minimum number of file descriptors that are reserved for the log, some peers and .NET. No connection is accepted while it would
+    /// use them.
     /// </summary>
     public const int DescriptorsReservedMin = 32;
 
@@ -76,7 +77,8 @@ internal static class Limits
     public const int DescriptorsReservedMax = 256;
 
     /// <summary>
-    /// Calls per second of a client that fail or pile up. They take some percent of a processor. Beyond it, the connection pauses.
+    /// Calls per second from one client that fail or pile up. This many cost a few percent of a processor. Beyond this rate, the node
+    /// pauses the connection.
     /// </summary>
     public const int WastedCallsPerSecondMax = 2_000;
 }

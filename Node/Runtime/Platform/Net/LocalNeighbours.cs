@@ -6,7 +6,9 @@ namespace Wetware.Host.Platform.Net;
 /// <summary>Tells from the system's table of sockets whether any other node can reach this one. It sends nothing.</summary>
 internal static class LocalNeighbours
 {
-    /// <summary>A local resolver also has one port for both protocols.</summary>
+    /// <summary>
+    /// Ignored in the search for other nodes, because a local DNS resolver also listens on one port for both TCP and UDP.
+    /// </summary>
     private const int DnsPort = 53;
 
     /// <summary>Whether a node listens on loopback only, and no other node listens on this host. False if that is unknown.</summary>
@@ -26,7 +28,10 @@ internal static class LocalNeighbours
         }
     }
 
-    /// <summary>Every node has a TCP and a UDP socket at the same address. A table without those of this node is incomplete.</summary>
+    /// <summary>
+    /// Looks for other nodes in the socket table: every node has a TCP and a UDP socket at the same address. False if this node's own
+    /// sockets are missing too, because the table is then incomplete.
+    /// </summary>
     public static bool AreNone(IReadOnlyList<EndPoint> own, IEnumerable<IPEndPoint> tcp, IEnumerable<IPEndPoint> udp) =>
         own.All(static one => one is IPEndPoint { Address: var address } && IPAddress.IsLoopback(address))
         && tcp.Intersect(udp).Where(static pair => pair.Port != DnsPort).ToHashSet<EndPoint>().SetEquals(own);

@@ -14,7 +14,7 @@ internal sealed class LogThrottle(int linesAtOnce, int secondsEach, TimeProvider
     private readonly TokenBucketLimiter _seconds = new(tokensPerSecond: 1, burst: (long)linesAtOnce * secondsEach, clock);
     private int _leftOut;
 
-    /// <summary>Asks for a line.</summary>
+    /// <summary>Returns whether a line may be logged now.</summary>
     /// <param name="leftOut">The number of omitted lines since the last allowed one.</param>
     public bool TryTake(out int leftOut)
     {

@@ -46,7 +46,8 @@ internal sealed class PeerPool : IAsyncDisposable
     public Reservations Reservations { get; } = new();
 
     /// <summary>
-    /// Receives the address of a node that answers in the place of another one. It may have lost its disk, and not know its cluster.
+    /// Raised with the address at which another node answered than the expected one. That node may have lost its disk, and not know its
+    /// cluster.
     /// </summary>
     public event Action<Multiaddr>? WhenOther;
 
@@ -59,14 +60,14 @@ internal sealed class PeerPool : IAsyncDisposable
         _slots.GetOrAdd(peer, _ => new Slot(this)).GetAsync(peer, addresses);
 
     /// <summary>
-    /// The living connection to the peer that an address names, or a new one. If it names none, a connection that is not the pool's: the
-    /// caller owns it.
+    /// Connects to an address. If the address has a peer id, this returns the pool's connection to that peer. Otherwise, it opens a
+    /// connection outside the pool, which the caller must dispose.
     /// </summary>
     /// <exception cref="WetwareException">It could not be reached.</exception>
     public Task<RemoteNode> MeetAsync(Multiaddr address) =>
         address.Peer is { IsNone: false } peer ? GetAsync(peer, [address]) : DialAsync(address, PeerId.None);
 
-    /// <summary>Asks the node at an address. A connection that is not the pool's is closed afterwards.</summary>
+    /// <summary>Makes a call to the node at an address. If the address has no peer id, the connection is closed afterwards.</summary>
     /// <exception cref="WetwareException">It could not be reached.</exception>
     public async Task<T> AskAsync<T>(Multiaddr address, Func<RemoteNode, Task<T>> ask, CancellationToken limit)
     {
@@ -100,7 +101,7 @@ internal sealed class PeerPool : IAsyncDisposable
     public Task<RemoteNode> OpenAsync(PeerId peer, Multiaddr address, CancellationToken limit) =>
         (_dialer with { Timeout = Timeout.InfiniteTimeSpan }).DialAsync(address, peer, limit);
 
-    /// <summary>Closes the connections to peers that are kept out by now.</summary>
+    /// <summary>Closes the connections to peers that the admission check no longer accepts.</summary>
     public void CloseRefused(IAdmission admission)
     {
         foreach (var (peer, slot) in _slots)
@@ -239,7 +240,7 @@ internal sealed class PeerPool : IAsyncDisposable
 
         private async Task<RemoteNode> RenewAsync(Task<RemoteNode>? old, PeerId peer, IReadOnlyList<Multiaddr> addresses)
         {
-            // Runs on another thread and outside the gate.
+            // Runs on another thread and outside the lock.
             await Task.Yield();
             await DropAsync(old).ConfigureAwait(false);
             try
@@ -279,7 +280,9 @@ internal sealed class PeerPool : IAsyncDisposable
             }
         }
 
-        /// <summary>A relayed connection is lost with a third node, so it lasts only until a direct one works.</summary>
+        /// <summary>
+        /// Keeps trying to replace a relayed connection by a direct one, because a relayed one is lost when the relay fails.
+        /// </summary>
         private async Task ReplaceRelayedAsync(RemoteNode relayed, IReadOnlyList<Multiaddr> addresses)
         {
             var retry = new Retry(s_pauseMin, pool.Time) { DelayMax = s_directPauseMax };

@@ -13,7 +13,7 @@ internal sealed class ResolvedNames(NodeNetwork network, TimeProvider clock)
     /// <summary>The number of cached names. Then the cache is cleared. A cluster has a few names per node.</summary>
     private const int NamesMax = 4_096;
 
-    /// <summary>The age from which on a name is resolved again in the background.</summary>
+    /// <summary>The age at which a name is resolved again in the background.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<DnsEndPoint, Answer> _answers = new();

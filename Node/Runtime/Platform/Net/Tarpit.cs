@@ -5,19 +5,24 @@ using Wetware.Core;
 namespace Wetware.Host.Platform.Net;
 
 /// <summary>
-/// Addresses whose connections often fail. A handshake costs this node about a millisecond, and a refused peer can start the next one at
-/// once. So the new connections of such an address wait in a line. Other addresses never wait. Safe for concurrent use.
+/// Slows down offenders: addresses whose connections often fail. A handshake costs this node about a millisecond, and a refused peer can
+/// start the next one at once. So the new connections of such an address wait in a line. Other addresses never wait. Safe for concurrent
+/// use.
 /// </summary>
 internal sealed class Tarpit(TimeProvider clock)
 {
-    /// <summary>Failures of one address that cost nothing, at once and in each second.</summary>
+    /// <summary>
+    /// The token bucket for the failures of one address: its burst, and its rate per second. Failures within it have no penalty.
+    /// </summary>
     public const int FailuresAtOnce = 64;
     public const int FailuresPerSecond = 10;
 
     /// <summary>Addresses that are remembered. Beyond it, new ones are not, until others have recovered.</summary>
     public const int AddressesMax = 1_024;
 
-    /// <summary>The time between two handshakes of an offender. A full line passes well within the limit of a handshake.</summary>
+    /// <summary>
+    /// The time between two handshakes of an offender. Even the last connection of a full queue starts well within the handshake timeout.
+    /// </summary>
     public static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(10);
 
     /// <summary>How long an address stays an offender after its last failure beyond the rate.</summary>

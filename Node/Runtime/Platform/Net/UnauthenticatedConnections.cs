@@ -47,7 +47,7 @@ internal sealed class UnauthenticatedConnections(int perAddressMax, int max)
         }
     }
 
-    /// <summary>Dismisses the connections that are older.</summary>
+    /// <summary>Closes the connections that are older than <c>age</c>.</summary>
     public void DismissOlderThan(TimeSpan age)
     {
         UnauthenticatedConnection[] old;

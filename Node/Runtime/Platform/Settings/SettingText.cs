@@ -65,7 +65,9 @@ internal static class SettingText
             _ => (LogLevel)ReadName(typeof(LogLevel), text),
         };
 
-    /// <summary>The framework would combine several names into a value that is none of them.</summary>
+    /// <summary>
+    /// Parses the name of one enum value. Commas are refused, because <c>Enum.TryParse</c> would combine several names into another value.
+    /// </summary>
     private static object ReadName(Type type, string text) =>
         !text.Contains(',', StringComparison.Ordinal)
         && Enum.TryParse(type, text, ignoreCase: true, out var named)
@@ -73,7 +75,7 @@ internal static class SettingText
             ? named
             : throw new ValueException("one of " + string.Join(", ", Enum.GetNames(type)).ToLowerInvariant(), text);
 
-    /// <summary>A count can have a binary unit too, as in 1GiB of fuel.</summary>
+    /// <summary>A count can have a binary unit too, as in a WebAssembly fuel limit of 1GiB.</summary>
     private static object ReadWhole(Type type, string text, bool isSize)
     {
         var number = isSize || text.EndsWith("iB", StringComparison.OrdinalIgnoreCase) ? SizeText.Parse(text) : NumberText.Whole(text);

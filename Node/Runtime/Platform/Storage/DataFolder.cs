@@ -17,7 +17,7 @@ internal sealed class DataFolder : IDisposable
 {
     private const string LockName = "lock";
 
-    /// <summary>More numbers than one run of a node can use, including the messages of topics.</summary>
+    /// <summary>More gossip sequence numbers than one run of a node can use, including those for the messages of topics.</summary>
     private const ulong SequenceStride = 1UL << 32;
 
     private readonly FileStream _lock;
@@ -191,8 +191,8 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>
-    /// Returns the first number for the records of this run: the current time in microseconds. If the clock was set back, the number
-    /// continues after those of the last run, because other members take the higher number for the newer record.
+    /// Returns the first sequence number for this run's gossip records: the current time in microseconds. If the clock was set back, the
+    /// number continues after those of the last run, because other members take the higher number for the newer record.
     /// </summary>
     /// <param name="now">The wall clock.</param>
     /// <param name="behind">How far the clock is behind the last start; zero if it is not.</param>
@@ -221,7 +221,7 @@ internal sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>The bytes of its disk; null if the system does not tell them.</summary>
+    /// <summary>The available and the total bytes of the folder's disk; null if the system does not report them.</summary>
     public (long Available, long Capacity)? MeasureSpace()
     {
         try
@@ -259,7 +259,10 @@ internal sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>How long ago <see cref="SaveAlone"/> was last called. The longest time if never, or after the present time.</summary>
+    /// <summary>
+    /// How long ago <see cref="SaveAlone"/> was last called. <c>TimeSpan.MaxValue</c> if it never was, or if the saved time is in the
+    /// future.
+    /// </summary>
     public TimeSpan LastAlone(DateTimeOffset now)
     {
         try

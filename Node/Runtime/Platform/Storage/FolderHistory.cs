@@ -73,7 +73,7 @@ internal sealed class FolderHistory
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Ignore the failure. The next start can still join the cluster to which this one has given way.
+            // Ignore the failure. The next start can still join the other cluster, for which this node has abandoned its empty one.
         }
     }
 

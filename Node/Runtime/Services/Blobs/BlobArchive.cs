@@ -30,7 +30,9 @@ internal sealed class BlobArchive
     /// <summary>Reads all pinned blobs once. Those that no node provides are left out, so that they prevent no backup.</summary>
     /// <param name="book">The pins.</param>
     /// <param name="exchange">Finds the blocks.</param>
-    /// <param name="level">The cluster level. The release of the first level cannot restore a backup with blobs.</param>
+    /// <param name="level">
+    /// The cluster level (format version). At level 1 no blobs are included, because its release cannot restore them.
+    /// </param>
     /// <param name="stop">Cancels the reading.</param>
     public static async Task<BlobArchive> OpenAsync(PinStore book, BlockExchange exchange, int level, CancellationToken stop)
     {

@@ -10,8 +10,8 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
-/// Content by its id. Every node has it, because every node holds copies of pinned blobs and makes backups. A node without blobs opens
-/// nothing until the first use.
+/// The service for blobs: content-addressed files. Every node has it, because every node stores copies of pinned blobs and makes backups. A
+/// node without blobs opens nothing until the first use.
 /// </summary>
 internal sealed class BlobService : ISessionService, IAsyncDisposable
 {

@@ -44,7 +44,8 @@ internal sealed class BlobsServer(
     {
         var root = call.Params.Root.Span.IsEmpty ? default : Check(call.Params.Root.Span, GrantText.Read);
         var cid = Check(call.Params.Cid.Span, GrantText.Read);
-        // Other nodes ask without a root. They must not wait for searches that may wait for them.
+        // Only a request with a root searches other nodes, and needs a permit. Nodes ask each other without a root, so two searches cannot
+        // deadlock.
         using AccountLimiter.Permit? permit = root.IsNone
             ? null
             : await rights.Life.Limiter.ForBlockAsync(call.Cancellation).ConfigureAwait(false);
@@ -99,7 +100,7 @@ internal sealed class BlobsServer(
 
     public async ValueTask SettleAsync(CallContext<BlobStore.SettleParams.Reader, BlobStore.SettleResults.Builder> call)
     {
-        // A client could make more nodes hold a blob than its pin pays for.
+        // Only nodes and operators may call this. A client could otherwise make more nodes store a blob than its pin is charged for.
         rights.Require(ServiceNames.MemberAdmin, GrantText.Change, "");
         var root = Check(call.Params.Root.Span, GrantText.Write);
         await keeper.SettleAsync(root, call.Params.IsRemoved, call.Cancellation).ConfigureAwait(false);

@@ -17,7 +17,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts, TimeProvid
     public RateLimiter Searches { get; init; } = Permits.Of(Limits.ReadsMax);
 
     /// <summary>
-    /// The nodes in the order in which they are to hold a blob (rendezvous hashing). A change of members moves few blobs.
+    /// The nodes in order of preference for storing a blob (rendezvous hashing), so that a change of members moves few blobs.
     /// </summary>
     public PeerId[] Rank(Cid root)
     {

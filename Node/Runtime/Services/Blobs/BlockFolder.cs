@@ -7,8 +7,9 @@ using Wetware.Protocol.Blobs;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
-/// The blocks of a node: a file for each, named by its id, and an empty file for each blob that the node holds. Blocks of no held blob
-/// are a cache. The folder is read at the first use. Safe for concurrent use.
+/// The blocks of a node: a file for each, named by its id, and an empty file for each blob that the node holds. A held blob is one that
+/// this node must keep. Each held blob has a claim on its blocks, and unclaimed blocks are a cache. The folder is read at the first use.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class BlockFolder(string path, long bytesMax)
 {
@@ -34,7 +35,9 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
     public Cid[] Roots => Locked(() => _held.Keys.ToArray());
 
-    /// <summary>Runs an operation in the turn of an account, so that a flood does not block the threads of the pool at the lock.</summary>
+    /// <summary>
+    /// Runs an operation once the account gets its turn in a fair queue, so that a flood of calls does not block pool threads at the lock.
+    /// </summary>
     public Task<T> WithPermitAsync<T>(PeerId account, Func<T> operation, CancellationToken cancellationToken) =>
         _access.RunAsync(account, () => Task.Run(operation, cancellationToken), cancellationToken);
 
@@ -190,7 +193,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
         return [.. claimed];
     }
 
-    /// <summary>The blocks of a blob, as far as the stored ones tell.</summary>
+    /// <summary>The ids of a blob's blocks, found by following the links in the tree blocks that this node stores.</summary>
     private HashSet<Cid> Tree(Cid root)
     {
         var found = new HashSet<Cid>();
@@ -225,7 +228,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
         Count(cid, 0);
     }
 
-    /// <summary>Changes the claims of a block. Without any, it becomes the newest of the cache.</summary>
+    /// <summary>Changes the number of claims on a block. A block without claims enters the cache as its most recently used entry.</summary>
     private void Count(Cid cid, int change)
     {
         _claims.Remove(cid, out var claims);

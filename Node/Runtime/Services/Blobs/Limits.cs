@@ -3,13 +3,18 @@ namespace Wetware.Host.Services.Blobs;
 /// <summary>The limits of blobs.</summary>
 internal static class Limits
 {
-    /// <summary>Pinned blobs in the cluster, because holders ask about each in every round. Further pins are refused.</summary>
+    /// <summary>
+    /// The maximum number of pinned blobs in the cluster. The nodes that store a blob check its copies in every round. Further pins are
+    /// refused.
+    /// </summary>
     public const int PinsMax = 4_096;
 
     /// <summary>Nodes that keep one blob, because each of them asks the others. More are refused.</summary>
     public const int ReplicasMax = 16;
 
-    /// <summary>Bytes that a block counts at least, so that the size of the store also bounds its files and its index.</summary>
+    /// <summary>
+    /// The minimum number of bytes that a block is charged, so that the size limit of the store also bounds its files and its index.
+    /// </summary>
     public const int BlockBytesMin = 16 << 10;
 
     /// <summary>Seconds that a node has to send a block. Then the next node is asked.</summary>
@@ -27,9 +32,13 @@ internal static class Limits
     /// <summary>Accounts that pin one blob, because they share one key. Further ones are refused.</summary>
     public const int OwnersMax = 64;
 
-    /// <summary>Bytes that a pin counts besides its content: the smallest block on each level of a tree.</summary>
+    /// <summary>
+    /// Bytes that a pin is charged in addition to its content: one block of the minimum size for each level of the blob's tree.
+    /// </summary>
     public const int PinBytes = (Protocol.Blobs.Limits.DepthMax + 1) * BlockBytesMin;
 
-    /// <summary>Pins and removals at a time, and one for each account, because each can take long. Others wait.</summary>
+    /// <summary>
+    /// The maximum number of concurrent pins and removals, which can each take long. An account runs one at a time. Others wait.
+    /// </summary>
     public const int PinCallsMax = 8;
 }

@@ -21,7 +21,7 @@ internal sealed record Pin(Cid Cid, long Size, Dictionary<Guid, int> Owners)
 
     public static Guid OwnerOf(PeerId account) => new(SHA256.HashData(account.Bytes).AsSpan(0, OwnerBytes));
 
-    /// <summary>A pin from before there were owners belongs to no account.</summary>
+    /// <summary>Parses a stored pin. One in the old format, which has no owners, belongs to no account.</summary>
     public static Pin Read(KeyEntry entry)
     {
         Invariant.Check(Cid.TryParse(entry.Key, out var cid));

@@ -8,8 +8,9 @@ using Wetware.Protocol.Blobs;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
-/// Keeps pinned blobs on enough nodes. The pins are replicated keys. Each holder asks the nodes, in the order of their rank, to hold the
-/// blob too. It drops its own copy only if enough nodes before it have one, so the first holders never do. Safe for concurrent use.
+/// Keeps pinned blobs on enough nodes. The pins are replicated keys. Each holder (a node that stores the blob) asks the nodes, in
+/// rendezvous-hash order (their rank), to store it too. A holder drops its copy only if enough higher-ranked nodes have one, so the
+/// top-ranked holders never drop theirs. Safe for concurrent use.
 /// </summary>
 internal sealed class PinKeeper : IAsyncDisposable
 {
@@ -35,7 +36,7 @@ internal sealed class PinKeeper : IAsyncDisposable
         }
     }
 
-    /// <summary>Learns that this node now holds a blob that starts like WebAssembly.</summary>
+    /// <summary>Called when this node has stored a blob whose first bytes are those of a WebAssembly module.</summary>
     public required Action<Cid> ProgramHeld { get; init; }
 
     public Task<List<Pin>> ListAsync() => _book.ListAsync();
@@ -150,7 +151,10 @@ internal sealed class PinKeeper : IAsyncDisposable
         return (holders, failure);
     }
 
-    /// <summary>Returns why a node has not settled; null if it has. Its connection ends the wait if the node falls silent.</summary>
+    /// <summary>
+    /// Asks a node to store or drop a blob. Returns the failure; null on success. If the node falls silent, the loss of its connection ends
+    /// the wait.
+    /// </summary>
     private async Task<WetwareException?> AskAsync(PeerId peer, Cid root, bool isRemoved, CancellationToken stop)
     {
         try

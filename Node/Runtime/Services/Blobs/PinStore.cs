@@ -8,15 +8,15 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
-/// The pins of the cluster, with their owners. An account that is not an operator can have three quarters of the pins and of the room.
-/// Safe for concurrent use.
+/// The pins of the cluster, with their owners. An account that is not an operator can use at most three quarters of the pins and of the
+/// storage. Safe for concurrent use.
 /// </summary>
 /// <param name="keys">A key for each pin.</param>
 /// <param name="version">One key that each change writes, so that changes through several nodes cannot exceed a share together.</param>
-/// <param name="nodeBytes">The room of this node, which stands for that of each.</param>
+/// <param name="nodeBytes">This node's capacity for blobs. All nodes are assumed to have the same.</param>
 internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nodeBytes)
 {
-    // Changes through one node would only make each other start again.
+    // Serializes the changes on this node. Concurrent ones would only conflict and retry.
     private readonly FairSemaphore<PeerId> _writer = new(capacity: 1, holdersPerKey: 1);
 
     public async Task<List<Pin>> ListAsync() => (await keys.ListAsync("").ConfigureAwait(false)).ConvertAll(Pin.Read);
@@ -24,7 +24,7 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
     public async Task<Pin?> FindAsync(Cid root) =>
         await keys.GetAsync(root.ToString()).ConfigureAwait(false) is { } entry ? Pin.Read(entry) : null;
 
-    /// <summary>Makes an account an owner. The number of an operator applies to all owners.</summary>
+    /// <summary>Adds an account as an owner of a pin. If it is an operator, its replica count replaces that of all owners.</summary>
     /// <returns>The pin before; null if there was none.</returns>
     public Task<Pin?> AddAsync(Cid root, long size, int replicas, SessionRights rights, int nodes, CancellationToken cancellationToken) =>
         ChangeAsync(
@@ -46,7 +46,10 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
             cancellationToken
         );
 
-    /// <summary>Ends the pin of an account, or for an operator those of all. Returns the pin before; null if there was none.</summary>
+    /// <summary>
+    /// Removes an account as an owner of a pin. If it is an operator, all owners are removed. Returns the pin before; null if there was
+    /// none.
+    /// </summary>
     /// <exception cref="WetwareException">Only others have pinned the blob.</exception>
     public Task<Pin?> RemoveAsync(Cid root, SessionRights rights, CancellationToken cancellationToken) =>
         ChangeAsync(root, rights, old => Task.FromResult(Unpin(old, rights)), cancellationToken);
@@ -58,7 +61,10 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
         return (pin, Unpin(pin is null ? null : pin with { Owners = new(pin.Owners) }, rights) is { Owners.Count: > 0 });
     }
 
-    /// <summary>Returns the operations that require a blob to be pinned as a module, and that end that pin; null if it is not.</summary>
+    /// <summary>
+    /// Returns two operations for a blob that is pinned as a program's module: one checks that the pin is unchanged, and one releases it.
+    /// Null if the blob has no such pin.
+    /// </summary>
     public async Task<(QueueOperation Expect, QueueOperation Release)?> FindModuleAsync(Cid root)
     {
         if (await keys.GetAsync(root.ToString()).ConfigureAwait(false) is not { } entry || Pin.Read(entry) is not { IsModule: true } pin)

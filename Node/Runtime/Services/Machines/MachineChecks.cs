@@ -12,8 +12,8 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>
-/// Finds out whether the build on this node runs a machine correctly: after its start, before a rollout may continue, and then by regular
-/// comparisons with the other replicas. Safe for concurrent use.
+/// Checks whether this node's build runs an application's state machine correctly: once after the start, before a rollout may continue, and
+/// then regularly. At each checkpoint, which is a log entry, the replicas compare checksums of their results. Safe for concurrent use.
 /// </summary>
 internal sealed class MachineChecks : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class MachineChecks : IDisposable
     /// </summary>
     private const long CheckpointMilliseconds = 2_000;
 
-    /// <summary>Milliseconds between two trials of a machine that could not save its state.</summary>
+    /// <summary>Milliseconds between two trial snapshots of a machine that could not save its state.</summary>
     private const long TrialMilliseconds = 30_000;
 
     /// <summary>How long the reports of a majority are awaited. The machines of the others may have stopped.</summary>
@@ -38,14 +38,15 @@ internal sealed class MachineChecks : IDisposable
     private readonly BackgroundJob _checking;
     private readonly BackgroundJob _comparing;
 
-    // Guards what was last observed, and when the first change since the last checkpoint was.
+    // Guards the last observed progress, and the time of the first change since the last checkpoint.
     private readonly Lock _gate = new();
     private MachineProgress _seen;
     private long? _changedAt;
     private LogIndex _reported;
     private long? _trialAt;
 
-    // Below cluster level 4, the number of digests still to take: one of the latest state, and one for the entry that compares it.
+    // Below cluster level 4 (the version of the replicated behaviour that adds checksums), the number of digests still to take: one of the
+    // latest state, and one for the entry that compares it.
     private int _digestsLeft;
 
     public MachineChecks(RaftLoop loop, GroupReplica replica, MachineSlot slot, OtherReplicas others, ILogger logger)
@@ -104,7 +105,7 @@ internal sealed class MachineChecks : IDisposable
     }
 
     /// <summary>Lets the voters record their results so far in the log, and waits a moment until this replica has been compared.</summary>
-    /// <returns>False if the group has not taken the checkpoint for now.</returns>
+    /// <returns>False if the group has not accepted the checkpoint, so that it should be tried again.</returns>
     public async Task<bool> CheckpointAsync(CancellationToken stop)
     {
         if (Working is not { Latest.MayReport: true } runner || !CanUseChecksums(runner))
@@ -187,7 +188,7 @@ internal sealed class MachineChecks : IDisposable
         }
         catch (WetwareException)
         {
-            // The group has lost its leader, or the machine has failed. Both are conditions of their own.
+            // The group has lost its leader, or the machine has failed. Other health conditions report both.
             return false;
         }
     }

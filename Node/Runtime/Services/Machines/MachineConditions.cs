@@ -4,7 +4,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>The conditions of this node's replica of a machine. It never waits for the machine's thread. Safe for concurrent use.</summary>
+/// <summary>
+/// The health conditions of this node's replica of an application's state machine. It never waits for the machine's thread. Safe for
+/// concurrent use.
+/// </summary>
 internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
 {
     /// <summary>The present conditions, causes before their effects; none if the group has no machine.</summary>

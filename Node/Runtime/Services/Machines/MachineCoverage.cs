@@ -3,7 +3,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>What any node can say about the machines of the cluster, from its copy of their directory. Safe for concurrent use.</summary>
+/// <summary>
+/// Reports application state machines that too few nodes can run, from this node's copy of their directory. Safe for concurrent use.
+/// </summary>
 internal sealed class MachineCoverage(MachineDirectory directory, RaftGroup first)
 {
     /// <summary>The fewest voters that survive the loss of one.</summary>
@@ -28,7 +30,7 @@ internal sealed class MachineCoverage(MachineDirectory directory, RaftGroup firs
         _machines = [.. records.Select(record => (record, hosts.Count(host => record.Has(host.Name))))];
     }
 
-    /// <summary>Names the machine of a group that has lost its majority.</summary>
+    /// <summary>Adds the name of a group's state machine to the condition that the group has lost its majority.</summary>
     public HealthCondition Explain(HealthCondition condition) =>
         condition.Kind == ConditionKind.GroupUnavailable
         && Array.Find(_machines, machine => machine.Record.Group == condition.Subject.Group).Record is { } lost

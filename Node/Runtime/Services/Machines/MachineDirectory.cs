@@ -7,7 +7,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>The machines of the cluster and their hosts: keys in the first group, with numbers as text. Safe for concurrent use.</summary>
+/// <summary>
+/// The cluster's application state machines, and the members that have registered each (its hosts). Stored as keys in Raft group 1, with
+/// numbers as text. Safe for concurrent use.
+/// </summary>
 /// <param name="keys">The keys, read linearizably or as far as this node has them.</param>
 internal sealed class MachineDirectory(ReservedKeys keys)
 {
@@ -36,7 +39,7 @@ internal sealed class MachineDirectory(ReservedKeys keys)
         );
     }
 
-    /// <summary>The entries that the logs of groups have yet to get, after a rename or a removal.</summary>
+    /// <summary>The entries that still must be appended to the logs of groups, to complete a rename or a removal.</summary>
     public async Task<List<(GroupId Group, KeyEntry Entry)>> ListPendingAsync() =>
         (await keys.ListAsync(Pending).ConfigureAwait(false)).ConvertAll(static key =>
             (new GroupId((ulong)Number(key.Key[Pending.Length..])), key)
@@ -49,10 +52,10 @@ internal sealed class MachineDirectory(ReservedKeys keys)
     /// <summary>The operations that store an entry, unless it has changed since it was read.</summary>
     public QueueOperation[] Put(MachineRecord record) => [Expect(record), Store(record)];
 
-    /// <summary>Replaces or deletes an entry, and notes what the log of its group must get.</summary>
+    /// <summary>Replaces or deletes an entry, and records the log entry that must still be appended to the machine's group.</summary>
     /// <param name="before">The entry as it was read.</param>
     /// <param name="after">Its successor; null for none.</param>
-    /// <param name="logEntry">What tells the replicas.</param>
+    /// <param name="logEntry">The log entry that tells the replicas of the change.</param>
     /// <param name="revision">The revision of <see cref="GroupDirectory.Version"/> before the hosts were read.</param>
     /// <param name="stop">Ends the wait.</param>
     /// <returns>False if something has changed since, or the last change has not reached the log yet.</returns>

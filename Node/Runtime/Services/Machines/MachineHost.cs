@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>The entry in the directory that says that a member has registered a machine.</summary>
+/// <summary>The entry in the directory that says that a member has registered an application's state machine.</summary>
 /// <param name="Node">The member.</param>
 /// <param name="Name">The machine.</param>
 /// <param name="Version">The version that the member has.</param>

@@ -7,11 +7,13 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>Finds the groups of machines, and asks their replicas how they are. Safe for concurrent use.</summary>
+/// <summary>
+/// Finds the Raft group of each application state machine, and asks its replicas for their status. Safe for concurrent use.
+/// </summary>
 /// <param name="registered">The machines of this node.</param>
 /// <param name="machines">The directory, read linearizably.</param>
 /// <param name="local">The directory, as far as this node has it.</param>
-/// <param name="groups">The places of the groups.</param>
+/// <param name="groups">The planned members of the groups.</param>
 /// <param name="router">Reaches the groups.</param>
 /// <param name="peers">Asks their replicas.</param>
 internal sealed class MachineLocator(
@@ -31,10 +33,10 @@ internal sealed class MachineLocator(
     /// <summary>Called when the directory has changed, because a name may have been removed.</summary>
     public void Forget() => _known = new(StringComparer.Ordinal);
 
-    /// <summary>Whether this node has applied a cluster level.</summary>
+    /// <summary>Whether this node has applied at least a given cluster level (version of the replicated behaviour).</summary>
     public bool HasLevel(int level) => _level >= level || (_level = router.First.Group.Status.Level) >= level;
 
-    /// <exception cref="WetwareException">The cluster is below a level, or the first group has no quorum.</exception>
+    /// <exception cref="WetwareException">The cluster is below a level, or group 1 has no quorum.</exception>
     public async ValueTask RequireLevelAsync(int level, string what)
     {
         if (HasLevel(level))
@@ -42,7 +44,7 @@ internal sealed class MachineLocator(
             return;
         }
 
-        // Read the level on the loop, because the cached status may be older than the linearizable read.
+        // Read the level on the Raft loop, because the cached status may be older than the linearizable read.
         await groups.ReadAsync().ConfigureAwait(false);
         if (await router.FirstQueues().LevelAsync().ConfigureAwait(false) < level)
         {
@@ -51,7 +53,7 @@ internal sealed class MachineLocator(
     }
 
     /// <summary>The group of a machine; null if it has not started yet.</summary>
-    /// <exception cref="WetwareException">There is no such machine, or the first group has no quorum.</exception>
+    /// <exception cref="WetwareException">There is no such machine, or group 1 has no quorum.</exception>
     public ValueTask<GroupId?> FindAsync(string name) => _known.TryGetValue(name, out var group) ? new(group) : LookUpAsync(name);
 
     private async ValueTask<GroupId?> LookUpAsync(string name)
@@ -74,7 +76,7 @@ internal sealed class MachineLocator(
             );
     }
 
-    /// <exception cref="WetwareException">The first group has no quorum.</exception>
+    /// <exception cref="WetwareException">Group 1 has no quorum.</exception>
     public async Task<MachineInfo[]> ListAsync(Func<string, bool> isShown, CancellationToken stop)
     {
         var records = (await machines.ListAsync().ConfigureAwait(false)).FindAll(record =>

@@ -7,10 +7,13 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>Asks single replicas of machines, on any member. This needs no leader. Safe for concurrent use.</summary>
+/// <summary>Asks single replicas of application state machines, on any member. This needs no leader. Safe for concurrent use.</summary>
 internal sealed class MachinePeers(GroupRouter router)
 {
-    /// <summary>The state of the voters of a machine, and of its spares that run. A surge deployment leaves stopped ones behind.</summary>
+    /// <summary>
+    /// The status of a machine's voters, and of its running spares (standby learners). Stopped spares are omitted, because a surge
+    /// deployment leaves them behind.
+    /// </summary>
     public async Task<MachineReplicaInfo[]> DescribeAsync(GroupPlace place, CancellationToken stop) =>
         Array.FindAll(await DescribeAsync(place.Id, place.Holders.Union(place.Spares), stop).ConfigureAwait(false), replica =>
             replica.Condition != ConditionKind.Unreachable || place.Holders.Contains(replica.Node)

@@ -11,9 +11,9 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>
-/// Moves the messages that machines have published to the outboxes of their groups. A key in the group, the cursor, has the number of the
-/// next message. One transaction compares it, publishes and advances it, so each message moves once, however many replicas try.
-/// Safe for concurrent use.
+/// Moves the messages that application state machines have published into the outboxes of their Raft groups: the internal queues that
+/// deliver messages to other groups. A key in the group, the cursor, has the number of the next message. One transaction compares it,
+/// publishes and advances it, so each message moves once, however many replicas try. Safe for concurrent use.
 /// </summary>
 /// <param name="groups">The groups.</param>
 /// <param name="commands">Carries out transactions across groups.</param>
@@ -23,7 +23,7 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
     /// <summary>Messages in one transaction.</summary>
     private const int MessagesMax = 2_048;
 
-    /// <summary>Bytes of payloads from which on a transaction takes no further message.</summary>
+    /// <summary>Once the payloads in a transaction reach this many bytes, no further message is added.</summary>
     private const int BytesEnough = 1 << 20;
 
     private static ReadOnlyMemory<byte> Cursor { get; } = "ww/machines/published"u8.ToArray();
@@ -37,7 +37,9 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
         static int BytesOf(in PublishedMessage message) => message.Payload.Length + message.Options.Length;
     }
 
-    /// <summary>Moves those of some messages that have not moved yet, and lets the machine forget them.</summary>
+    /// <summary>
+    /// Publishes the given messages, skipping any that the cursor has already passed, and then lets the machine drop them.
+    /// </summary>
     /// <exception cref="WetwareException">A group has not answered, or an outbox is full.</exception>
     public async Task MoveAsync(GroupId group, string machine, PublishedMessage[] messages, CancellationToken stop)
     {

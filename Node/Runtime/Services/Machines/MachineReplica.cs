@@ -12,12 +12,12 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>The commands and queries of one machine, through this node's replica. Safe for concurrent use.</summary>
+/// <summary>The commands and queries of one application state machine, through this node's replica. Safe for concurrent use.</summary>
 /// <param name="replica">Replicates entries.</param>
 /// <param name="slot">The machine.</param>
-/// <param name="checks">Knows its level.</param>
+/// <param name="checks">Tells whether the machine's log accepts entries with checksums.</param>
 /// <param name="others">Its other replicas.</param>
-/// <param name="first">The first group, which knows the level of the cluster before a new group does.</param>
+/// <param name="first">Group 1, which has the current cluster level (format version) before a new group does.</param>
 internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, MachineChecks checks, OtherReplicas others, RaftGroup first)
 {
     private readonly GuardedCancellation<ReplyWaiter> _abandonReply = new(replica.Loop.Jobs.Guard, static waiter => waiter.Abandon());
@@ -145,7 +145,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
     {
         var waiter = runner.Waiters.Add(header, recipient);
         using var deadline = new Deadline(replica.Timeout, replica.Loop.Time, stop);
-        // The leader then tells a follower of the commit at once.
+        // Register as a waiter, so that the leader reports the commit to this follower at once.
         replica.Group.Waiters.Enter();
         Outcome outcome;
         try
@@ -166,7 +166,10 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
             : Outcome.Unknown(runner.Fault?.Message ?? Behind(runner));
     }
 
-    /// <summary>Continues on the loop, which saves a change of threads. The reply comes from the machine's thread.</summary>
+    /// <summary>
+    /// Proposes a command. It continues inline on the Raft loop, which saves a change of threads. The reply comes from the machine's
+    /// thread.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask ProposeAsync(ReplyWaiter waiter, GroupRequest request, CancellationToken stop)
     {
@@ -225,7 +228,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         {
             if (isLinear)
             {
-                // A linearizable read barrier: afterwards, the loop has passed all entries up to the read index to this runner, or
+                // A linearizable read barrier: afterwards, the Raft loop has passed all entries up to the read index to this runner, or
                 // has ended it.
                 await replica.ReadAsync(static () => { }, Resumption.Inline).ConfigureAwait(false);
             }

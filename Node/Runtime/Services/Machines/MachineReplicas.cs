@@ -13,13 +13,16 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>
-/// This node's replicas of machines, by group. A group without a machine gets no timer and no task. Safe for concurrent use.
+/// This node's replicas of application state machines, by group. A group without a machine gets no timer and no task. Safe for concurrent
+/// use.
 /// </summary>
 internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publisher, MachinePeers peers, RaftGroup first, ILogger logger)
 {
     private readonly ConcurrentDictionary<GroupId, Hosted> _groups = new();
 
-    /// <summary>Follows a replica of a placement group until it ends. Must be called on the loop.</summary>
+    /// <summary>
+    /// Tracks a new replica of a group other than group 1, until the replica is removed. Must be called on the Raft loop.
+    /// </summary>
     public IGroupService Add(GroupReplica replica, MachineSlot slot)
     {
         var id = replica.Group.Id;
@@ -36,7 +39,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
     /// <summary>Whether an entry or a snapshot has brought a machine to this node's replica of a group.</summary>
     public bool HasMachine(GroupId group) => _groups.GetValueOrDefault(group)?.Slot.State is not null;
 
-    /// <summary>The replica that runs a registration; null if there is none.</summary>
+    /// <summary>The replica that runs the machine that is registered under a name; null if there is none.</summary>
     public (GroupReplica Replica, MachineRunner Runner)? Find(string name)
     {
         foreach (var (_, hosted) in _groups)

@@ -16,7 +16,9 @@ using Outcome = Wetware.Protocol.Outcome;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>The machines of applications for one session. Grants name machines, such as <c>machines.write=ledger</c>.</summary>
+/// <summary>
+/// The service for application state machines, for one session. Grants name machines, such as <c>machines.write=ledger</c>.
+/// </summary>
 internal sealed class MachineServer(
     IGroupRouter groups,
     MachineLocator locator,

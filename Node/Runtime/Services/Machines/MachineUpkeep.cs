@@ -9,8 +9,8 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>
-/// Proposes the entries that a machine needs without a client: for its timers and its published messages. The leader does that
-/// at once. Followers take over what stays undone, because the machine of the leader may have stopped. Safe for concurrent use.
+/// Proposes the entries that an application's state machine needs without a client: for its timers and its published messages. The leader
+/// does that at once. Followers take over what stays undone, because the machine of the leader may have stopped. Safe for concurrent use.
 /// </summary>
 internal sealed class MachineUpkeep : IDisposable
 {
@@ -92,7 +92,7 @@ internal sealed class MachineUpkeep : IDisposable
     private static bool IsDown(IMachineState? state) => state is { Fault: not null } or MachineRunner { Liveness: MachineLiveness.Hung };
 
     /// <summary>
-    /// Proposes a tick for due timers, and sets the alarm for the next one. Its call on the loop also resumes a quiescent group
+    /// Proposes a tick for due timers, and sets the alarm for the next one. Its call on the Raft loop also resumes an idle group
     /// that has held back entries.
     /// </summary>
     private async Task<bool> TimeAsync(CancellationToken stop)
@@ -135,7 +135,8 @@ internal sealed class MachineUpkeep : IDisposable
             return false;
         }
 
-        // Publish nothing from a replica that is down or unchecked, or untrusted while a sound one exists: its messages may be wrong.
+        // A replica that is down, or has not passed its start checks, publishes nothing, because its messages may be wrong. An untrusted
+        // replica publishes only if no other voter is sound.
         if (IsDown(runner) || !runner.IsChecked || (!runner.IsTrusted && await _others.HasSoundVoterAsync().ConfigureAwait(false)))
         {
             return true;

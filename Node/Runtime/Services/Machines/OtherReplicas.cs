@@ -7,13 +7,18 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines;
 
-/// <summary>What a replica of a machine needs of the others during a deployment. It asks them only on demand. Safe for concurrent use.</summary>
+/// <summary>
+/// Tells the replica of an application's state machine about the health and the builds of the other replicas, which matter during a
+/// deployment. It asks them only on demand. Safe for concurrent use.
+/// </summary>
 internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers peers)
 {
     /// <summary>The age in milliseconds at which their states are read again, in the background.</summary>
     private const long RefreshMilliseconds = 500;
 
-    /// <summary>The age in milliseconds at which callers wait for that. It outlasts the timeout for a frozen member.</summary>
+    /// <summary>
+    /// The age in milliseconds at which callers wait for fresh states. It is longer than the timeout for a frozen member.
+    /// </summary>
     private const long ExpiryMilliseconds = 4_000;
 
     private readonly Lock _gate = new();

@@ -3,7 +3,7 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>A function for the thread of a machine.</summary>
+/// <summary>A function that runs on the thread of an application's state machine.</summary>
 internal sealed class CallJob<T>(Func<MachineCore, T> call)
     : TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously),
         IMachineJob

@@ -2,7 +2,9 @@ using Wetware.Core.Files;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>The stream from which a machine loads its state. It behaves the same at a start and in a verification.</summary>
+/// <summary>
+/// The stream from which an application's state machine loads its state. It behaves the same at a start and in a verification.
+/// </summary>
 internal abstract class ChunkedStream() : SequentialStream(FileAccess.Read)
 {
     private ReadOnlyMemory<byte> _rest;

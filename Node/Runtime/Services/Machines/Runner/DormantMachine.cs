@@ -6,8 +6,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// A replica of a machine whose code this process lacks, as in <c>ww restore</c>. It keeps the last snapshot and the entries after it,
-/// so that a node with the code can continue from them.
+/// A replica of an application's state machine whose code this process lacks, as in <c>ww restore</c>. It keeps the last snapshot and the
+/// entries after it, so that a node with the code can continue from them.
 /// </summary>
 /// <param name="name">The name of the machine.</param>
 /// <param name="stored">Its last snapshot, which this object disposes of; null if it has none.</param>

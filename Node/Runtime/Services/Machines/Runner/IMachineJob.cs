@@ -2,7 +2,7 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>Work for the thread of a machine, between two of its entries.</summary>
+/// <summary>Work that runs on the thread of an application's state machine, between two log entries.</summary>
 internal interface IMachineJob
 {
     /// <summary>The job fails instead of waiting for its turn once the machine's liveness is this bad.</summary>
@@ -10,7 +10,7 @@ internal interface IMachineJob
 
     void Run(MachineCore core);
 
-    /// <summary>Called when the machine has stopped, or does not get to it. It has no effect on a job that has run.</summary>
+    /// <summary>Called when the machine has stopped, or is too far behind to run the job. It has no effect on a job that has run.</summary>
     void Fail(string reason);
 
     /// <summary>Called when its batch has ended, and the mailbox no longer uses it.</summary>

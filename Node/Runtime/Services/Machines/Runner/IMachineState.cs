@@ -3,13 +3,15 @@ using Wetware.Host.Consensus.StateMachines;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>Takes the committed entries of a machine of the application. Called by the loop, which it never makes wait.</summary>
+/// <summary>Receives the committed entries for an application's state machine. The Raft loop calls it, so it must never block.</summary>
 internal interface IMachineState : IDisposable
 {
     /// <summary>Why this replica applies no entries; null if it does. Safe for concurrent use.</summary>
     MachineFault? Fault { get; }
 
-    /// <summary>Whether <see cref="Capture"/> can replace the log. Otherwise, <see cref="MachineHistory"/> makes the snapshots.</summary>
+    /// <summary>
+    /// Whether a snapshot from <see cref="Capture"/> may replace the log. Otherwise, <see cref="MachineHistory"/> makes the snapshots.
+    /// </summary>
     bool CanCapture { get; }
 
     /// <summary>The approximate size of its part of a snapshot. Safe for concurrent use.</summary>

@@ -6,13 +6,15 @@ using Wetware.Queue;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Counts the values of a snapshot in JSON, by their content and by the name of their property, in constant memory and in any order.
-/// Defaults such as 0 and false are counted apart, because a lost value usually turns into one.
+/// Detects data that a JSON snapshot loses when it is loaded and saved again. It counts the values of each snapshot, by their content and
+/// by the name of their property, in constant memory and in any order. Defaults such as 0 and false are counted apart, because a lost value
+/// usually turns into one.
 /// </summary>
 /// <remarks>
 /// A loss shows in both counts. After <c>{"total":7}</c>, <c>{"sum":0}</c> lacks a name and a value. <c>{"sum":7}</c> lacks only a name,
-/// so its Load knows the former one. <c>{"total":8}</c> lacks only a value, as after a timestamp that each Save renews. A default is lost if a new
-/// name has a value in its place: after <c>{"allowed":false}</c>, <c>{"isAllowed":true}</c> is a loss, and <c>{}</c> is none.
+/// so the property was renamed, and nothing is lost. <c>{"total":8}</c> lacks only a value, as after a timestamp that each Save renews. A
+/// default is lost if a new name has a value in its place: after <c>{"allowed":false}</c>, <c>{"isAllowed":true}</c> is a loss, and
+/// <c>{}</c> is none.
 /// </remarks>
 internal sealed class JsonCensus
 {
@@ -83,7 +85,7 @@ internal sealed class JsonCensus
         _unread.Write(rest);
     }
 
-    /// <summary>Describes what a later snapshot lacks; null if it lacks nothing.</summary>
+    /// <summary>Describes the data in this snapshot that is missing from a later one; null if nothing is.</summary>
     public string? FindLoss(JsonCensus later)
     {
         var all = Enumerable.Range(0, Buckets);

@@ -24,12 +24,16 @@ internal static class Limits
     /// <summary>Bytes by which the verification of a snapshot can be behind its writer. Beyond it, the writer waits.</summary>
     public const int VerifierBufferBytes = 16 << 20;
 
-    /// <summary>The assumed memory of a loaded state, for each byte of its snapshot. Without that much room, it is not verified.</summary>
+    /// <summary>
+    /// The assumed bytes of memory of a loaded state, for each byte of its snapshot. With less free memory, a snapshot is not verified.
+    /// </summary>
     public const int LoadedBytesPerByte = 4;
 
     /// <summary>How long a Load that verifies a snapshot can go without reading or returning. Then it counts as failed.</summary>
     public static readonly TimeSpan VerifierTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>How long a stopping node waits until a machine is disposed of. Then its thread is left to itself.</summary>
+    /// <summary>
+    /// How long a stopping node waits until a machine is disposed of. Then the node stops without waiting for the machine's thread.
+    /// </summary>
     public static readonly TimeSpan DisposalTimeout = TimeSpan.FromSeconds(2);
 }

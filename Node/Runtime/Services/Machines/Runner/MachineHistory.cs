@@ -15,21 +15,21 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Makes a snapshot without the machine's code: from its last snapshot and the entries after it. So a replica whose state must not be saved
-/// can still bring a new member up to date, and a backup has entries that a new build can replay.
+/// Makes a snapshot of an application's state machine without running its code: from its last snapshot and the entries after it. So a
+/// replica whose state must not be saved can still bring a new member up to date, and a backup has entries that a new build can replay.
 /// </summary>
-/// <param name="loop">The loop that owns the log.</param>
+/// <param name="loop">The Raft loop, which owns the log.</param>
 /// <param name="log">The log.</param>
 /// <param name="group">The group.</param>
 /// <param name="logger">The logger of the node.</param>
-/// <param name="ended">Canceled on the loop when the replica is removed.</param>
+/// <param name="ended">Canceled on the Raft loop when the replica is removed.</param>
 internal sealed class MachineHistory(RaftLoop loop, WriteAheadLog log, GroupId group, ILogger logger, CancellationToken ended)
 {
-    /// <summary>Bytes of entries that one turn of the loop reads.</summary>
+    /// <summary>Bytes of entries that one iteration of the Raft loop reads.</summary>
     private const ulong ReadBytesMax = 1 << 20;
 
-    /// <summary>Captures the machine up to an entry. Must be called on the loop.</summary>
-    /// <param name="first">The entry that has started the machine; zero if a snapshot has.</param>
+    /// <summary>Captures the machine up to an entry. Must be called on the Raft loop.</summary>
+    /// <param name="first">The entry that has started the machine; zero if it was loaded from a snapshot.</param>
     /// <param name="last">Its last entry; zero if there was none since that snapshot.</param>
     /// <param name="saved">Learns the size.</param>
     public IStateCapture Capture(LogIndex first, LogIndex last, Action<long> saved)

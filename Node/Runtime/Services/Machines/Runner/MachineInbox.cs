@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>Entries and jobs for the thread of a machine, in order. Its memory is reused.</summary>
+/// <summary>Entries and jobs for the thread of an application's state machine, in order. Its memory is reused.</summary>
 internal sealed class MachineInbox
 {
     private ArrayBufferWriter<byte> _entries = new();

@@ -24,7 +24,9 @@ internal static class MachineInstance
         return StateHash.Of(Encoding.UTF8.GetBytes(text.ToString()));
     }
 
-    /// <summary>Disposes of it if it is disposable, and blocks until then. Returns what that has thrown, if anything.</summary>
+    /// <summary>
+    /// Disposes of an instance if it is disposable, and blocks until that is done. Returns the exception of the disposal, if any.
+    /// </summary>
     public static Exception? Dispose(IReplicatedMachine? machine)
     {
         try

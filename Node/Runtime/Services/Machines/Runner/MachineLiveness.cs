@@ -1,6 +1,6 @@
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>How the thread of a machine keeps up with its work. A greater value is worse.</summary>
+/// <summary>How the thread of an application's state machine keeps up with its work. A greater value is worse.</summary>
 internal enum MachineLiveness
 {
     Current,

@@ -3,7 +3,9 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>The work that waits for the thread of a machine, and how that thread keeps up with it. Safe for concurrent use.</summary>
+/// <summary>
+/// The work that waits for the thread of an application's state machine, and how that thread keeps up with it. Safe for concurrent use.
+/// </summary>
 internal sealed class MachineMailbox : IDisposable
 {
     private const string StallReason = "the machine's code does not return on this replica";
@@ -105,7 +107,7 @@ internal sealed class MachineMailbox : IDisposable
         return _fault is null;
     }
 
-    /// <summary>Fails all that waits. Returns false if it was closed before.</summary>
+    /// <summary>Closes the mailbox, and fails all waiting jobs. Returns false if it was already closed.</summary>
     public bool Close(MachineFault fault)
     {
         lock (_gate)

@@ -3,7 +3,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>The names under which a build can register a machine.</summary>
+/// <summary>The names under which a build can register an application's state machine.</summary>
 /// <param name="Current">Its name.</param>
 /// <param name="Former">Its name before a rename; null if there is none.</param>
 internal sealed record MachineNames(string Current, string? Former = null)

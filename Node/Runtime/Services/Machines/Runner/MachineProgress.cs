@@ -3,7 +3,7 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>A copy of the counters of a machine after its last batch of work, which other threads can read.</summary>
+/// <summary>A copy of the counters of an application's state machine after its last batch of work, which other threads can read.</summary>
 internal readonly record struct MachineProgress
 {
     public MachineProgress(MachineCore core)
@@ -46,7 +46,8 @@ internal readonly record struct MachineProgress
     public ulong Checksum { get; }
 
     /// <summary>
-    /// Whether the machine has applied an entry of cluster level 4, from which on replicas compare checksums of their results.
+    /// Whether the machine has applied an entry of cluster level 4 (a version of the replicated behaviour). From then on, the replicas
+    /// compare checksums of their results.
     /// </summary>
     public bool HasChecksums { get; }
 

@@ -14,8 +14,8 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// group. Entries, queries and snapshots share one queue, and so see the state in the order of the log. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// For example, the loop queues entry 20, a snapshot, and entry 21, and continues at once. However far the thread is behind, the snapshot
-/// contains entry 20 and not 21, as its index says.
+/// For example, the Raft loop queues entry 20, a snapshot, and entry 21, and continues at once. However far the thread is behind, the
+/// snapshot contains entry 20 and not 21, as its index says.
 /// </remarks>
 internal sealed class MachineRunner : IMachineState
 {
@@ -26,7 +26,7 @@ internal sealed class MachineRunner : IMachineState
     private readonly Thread _thread;
     private readonly CancellationTokenSource _ended = new();
 
-    // Guards the progress, which is too large for one read.
+    // Guards the progress, which is too large for an atomic read.
     private readonly Lock _gate = new();
     private MachineProgress _progress;
     private volatile MachineCore? _watched;
@@ -152,8 +152,8 @@ internal sealed class MachineRunner : IMachineState
     public long CarriedBytes => Bytes - Volatile.Read(ref _savedBytes);
 
     /// <summary>
-    /// Whether the next snapshot should save the state, so that a start no longer replays commands from before cluster level 4. True only
-    /// once the machine has reached that level, and has met no unreadable command.
+    /// Whether the next snapshot should save the state, so that a start no longer replays commands from before cluster level 4 (the version
+    /// that adds checksums of results). True only once the machine has reached that level, and has met no unreadable command.
     /// </summary>
     public bool NeedsSave => _hasOldCommands && Latest is { HasChecksums: true, Unreadable: null };
 
@@ -411,7 +411,7 @@ internal sealed class MachineRunner : IMachineState
         }
     }
 
-    /// <summary>Fails all that waits. Returns false if the machine had stopped before.</summary>
+    /// <summary>Stops the machine, and fails all waiting jobs and requests. Returns false if it had already stopped.</summary>
     private bool Stop(MachineFault fault)
     {
         var wasRunning = _mailbox.Close(fault);

@@ -9,8 +9,9 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Writes and verifies the snapshots of a running machine, one at a time. Invariant: a snapshot is completed only if all of it was written
-/// and its verification has not failed. Otherwise, the log that it would replace stays. The properties are safe for concurrent use.
+/// Writes and verifies the snapshots of a running application state machine, one at a time. Invariant: a snapshot is completed only if all
+/// of it was written and its verification has not failed. Otherwise, the log that it would replace stays. The properties are safe for
+/// concurrent use.
 /// </summary>
 /// <param name="registration">The machine.</param>
 /// <param name="failed">Called when <see cref="Fault"/> has been set.</param>

@@ -6,7 +6,7 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Holds the application's state machine of a group, beside the queue machine. Owned by the loop, except for the properties.
+/// Holds the application's state machine of a group, beside the queue machine. Only the Raft loop may use it, except for the properties.
 /// </summary>
 /// <remarks>
 /// The slot has three states. It is empty until an entry or a snapshot names a machine. It then has a <see cref="MachineRunner"/> if this
@@ -119,7 +119,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
         _names = null;
     }
 
-    /// <summary>Waits a moment for the disposal of the application's instance, so it must not be called on the loop.</summary>
+    /// <summary>Waits a moment for the disposal of the application's instance, so it must not be called on the Raft loop.</summary>
     public void Dispose()
     {
         var state = Interlocked.Exchange(ref _state, null);

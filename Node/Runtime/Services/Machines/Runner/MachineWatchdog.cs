@@ -1,8 +1,8 @@
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Judges the thread of a machine from counters, at each tick of a timer. It counts ticks and reads no clock, so a pause of the whole
-/// process is no hang.
+/// Detects from counters whether the thread of an application's state machine lags or hangs, at each tick of a timer. It counts ticks and
+/// reads no clock, so a pause of the whole process is no hang.
 /// </summary>
 internal sealed class MachineWatchdog
 {

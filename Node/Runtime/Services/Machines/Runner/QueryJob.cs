@@ -7,8 +7,9 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// A query for the thread of a machine. Its result is null if its caller has given up. It has a copy of the query, because the thread can
-/// outlast the caller. It is reused when both the caller and the mailbox have released it; one that no mailbox takes becomes garbage.
+/// A query for the thread of an application's state machine. Its result is null if its caller has given up. It has a copy of the query,
+/// because the thread can outlast the caller. It is reused when both the caller and the mailbox have released it; a job that no mailbox
+/// accepts is left to the garbage collector.
 /// </summary>
 internal sealed class QueryJob : Completion<Outcome?>, IMachineJob
 {

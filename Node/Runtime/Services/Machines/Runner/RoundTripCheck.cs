@@ -4,12 +4,15 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Finds what a machine without a digest loses in a load: it saves the loaded state again, and compares the two snapshots.
+/// Detects data that an application's state machine loses when it loads a snapshot, if it has no digest (state hash) to check: it saves the
+/// loaded state again, and compares the two snapshots.
 /// </summary>
 internal static class RoundTripCheck
 {
     /// <summary>Reads a snapshot into a new replica.</summary>
-    /// <returns>What it has lost of an earlier version, as a new one may on purpose; null if nothing is known to be lost.</returns>
+    /// <returns>
+    /// What was lost from the snapshot of an earlier version, which a new version may drop on purpose; null if no loss was found.
+    /// </returns>
     /// <exception cref="MachineStoppedException">This build cannot load it, or loses a property of its own version.</exception>
     public static string? Restore(MachineRegistration registration, MachineCore core, Stream snapshot, ulong? digest)
     {
