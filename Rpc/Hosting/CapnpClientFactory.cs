@@ -18,8 +18,8 @@ public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions 
     private bool _isDisposed;
 
     /// <summary>
-    /// Returns a client at once, and connects if there is no open connection. Dispose the client after its unit of work. It fails with its
-    /// connection. No call is repeated, because it may have been executed.
+    /// Returns a client at once, and connects if there is no open connection. Dispose the client after its unit of work. When the
+    /// connection ends, the client's calls fail. A failed call is never retried, because the server may have executed it.
     /// </summary>
     public TClient CreateClient()
     {

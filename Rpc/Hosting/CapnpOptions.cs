@@ -11,7 +11,7 @@ public abstract class CapnpOptions
     /// <summary>Code around each call to the server's objects. The first one is the outermost.</summary>
     public IList<CallInterceptor> Interceptors { get; } = [];
 
-    /// <summary>Puts the interceptors in front of a reference, and takes ownership of it.</summary>
+    /// <summary>Wraps a reference in the interceptors. Takes ownership of the reference, and the caller owns the result.</summary>
     internal Capability Intercept(Capability target)
     {
         foreach (var interceptor in Interceptors.Reverse())

@@ -90,8 +90,8 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
         }
     }
 
-    // A transport can only be closed through a connection, so start one. Its bootstrap capability fails calls as disconnected, so the
-    // client gets the same type of error whether or not a call is answered before the close.
+    // A transport can only be closed through a connection, so start one. Its bootstrap capability fails every call as disconnected. So the
+    // client gets the same type of error whether its call is answered or the connection closes first.
     private static RpcConnection Refuse(FrameTransport transport)
     {
         using var refusal = Capability.Broken(new RpcException(RpcErrorType.Disconnected, "the server refused the connection"));

@@ -9,6 +9,6 @@ public sealed class CapnpServerOptions : CapnpOptions
     /// </summary>
     public IList<Uri> Listen { get; } = [];
 
-    /// <summary>The number of open connections. Further ones are closed at once.</summary>
+    /// <summary>The maximum number of open connections. Further ones are closed at once.</summary>
     public int ConnectionsMax { get; set; } = 10_000;
 }

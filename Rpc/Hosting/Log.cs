@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Hosting;
 
-/// <summary>The log messages of this package. Event ids are unique together with those of a node.</summary>
+/// <summary>The log messages of this package. Their event ids do not collide with those that a Wetware node logs.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1700, LogLevel.Information, "serving Cap'n Proto on {Address}")]

@@ -24,7 +24,7 @@ public readonly struct Answer : IDisposable
 
     /// <summary>The results (AnyPointer). The answer must have arrived. Valid until the answer is disposed.</summary>
     /// <exception cref="RpcException">The call failed.</exception>
-    /// <exception cref="InvalidOperationException">They are not there yet.</exception>
+    /// <exception cref="InvalidOperationException">The answer has not arrived yet.</exception>
     public PointerReader Results => Live.GetResult().ContentReader;
 
     private OutgoingCall Live => _call is not null && _call.Version == _version ? _call : throw new ObjectDisposedException(nameof(Answer));
@@ -36,15 +36,16 @@ public readonly struct Answer : IDisposable
     public Capability GetCapability(PipelinePath path) => Live.GetPipelined(path);
 
     /// <summary>
-    /// Waits for the results. Code after the await continues in the current context. Without one, it runs where <see
-    /// cref="RpcOptions.RunContinuationsAsynchronously"/> says. A canceled call throws <see cref="OperationCanceledException"/>.
+    /// Waits for the results. Code after the await continues in the current context. Without a context, the code runs on the thread pool or
+    /// the receiving thread: see <see cref="RpcOptions.RunContinuationsAsynchronously"/>. A canceled call throws
+    /// <see cref="OperationCanceledException"/>.
     /// </summary>
     public Awaiter GetAwaiter() => new(this, capturesContext: true);
 
     /// <summary>Chooses whether an await continues in the current context, as for a task.</summary>
     public Awaiter ConfigureAwait(bool continueOnCapturedContext) => new(this, continueOnCapturedContext);
 
-    /// <summary>The results as a task, for <c>Task.WhenAll</c> and the like. The answer must still be disposed, after their use.</summary>
+    /// <summary>The results as a task, for <c>Task.WhenAll</c> and the like. Dispose the answer after you have used the results.</summary>
     public async Task<Answer> AsTask() => await ConfigureAwait(false);
 
     /// <summary>Waits for the end of the call, and disposes the answer.</summary>
@@ -67,7 +68,7 @@ public readonly struct Answer : IDisposable
         /// <summary>Makes the result of <see cref="ConfigureAwait"/> awaitable.</summary>
         public Awaiter GetAwaiter() => this;
 
-        /// <summary>Whether the results are there.</summary>
+        /// <summary>Whether the answer has arrived, so that the await need not suspend.</summary>
         public bool IsCompleted => answer.IsCompleted;
 
         /// <summary>The answer itself, which must have arrived. Throws <see cref="RpcException"/> if the call failed.</summary>

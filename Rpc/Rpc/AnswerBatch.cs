@@ -12,7 +12,7 @@ public readonly ref struct AnswerBatch
 
     private AnswerBatch(bool isOuter) => _isOuter = isOuter;
 
-    /// <summary>Starts a batch. Inside another one, it has no effect.</summary>
+    /// <summary>Starts a batch. If this thread is already in a batch, the new one has no effect.</summary>
     public static AnswerBatch Begin() => new(LinkCore.TryGather());
 
     /// <summary>Sends the answers.</summary>

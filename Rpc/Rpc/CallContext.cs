@@ -8,7 +8,7 @@ namespace Wetware.Rpc;
 
 /// <summary>
 /// A call as its callee sees it: it reads the parameters and fills in the results. Pooled: valid until the handler's task completes. Not
-/// safe for concurrent use.
+/// safe for concurrent use. A pipelined call is a call to a capability in these results that is made before the results exist.
 /// </summary>
 [SuppressMessage(
     "Design",
@@ -108,7 +108,7 @@ public abstract class CallContext
     /// <summary>Whether the results of this call are those of another call (a tail call).</summary>
     internal bool HasTail => _tail is not null;
 
-    /// <summary>The parameters (AnyPointer). Their capabilities are borrowed.</summary>
+    /// <summary>The parameters (AnyPointer). The call owns their capabilities: do not dispose them.</summary>
     /// <exception cref="ObjectDisposedException">They were released.</exception>
     public PointerReader Parameters => (Params ?? throw new ObjectDisposedException(nameof(Parameters))).ContentReader;
 
@@ -126,7 +126,9 @@ public abstract class CallContext
     /// <summary>Fails the call as unimplemented.</summary>
     public ValueTask UnimplementedAsync() => ValueTask.FromException(RpcException.Unimplemented(InterfaceId, MethodId));
 
-    /// <summary>Frees the parameters early. A long-running handler calls this to free its caller's budget.</summary>
+    /// <summary>
+    /// Frees the parameters early. A long-running handler calls this so that their memory is not held until the call ends.
+    /// </summary>
     public void ReleaseParams()
     {
         var done = Params;
@@ -165,8 +167,8 @@ public abstract class CallContext
 
     /// <summary>
     /// Undoes <see cref="HoldLaterCalls"/>: later calls start in their order, although this call has not returned yet. They start even if
-    /// their connection has ended. Use it when the handler has accepted the call's data and only the sender has to wait. Call it before the
-    /// first await.
+    /// their connection has ended. Use this method when the handler has accepted the call's data and only the sender has to wait. Call it
+    /// before the first await.
     /// </summary>
     public void LetLaterCallsStart() => _run?.LetLaterCallsStart();
 
@@ -223,7 +225,10 @@ public abstract class CallContext
         }
     }
 
-    /// <summary>Forwards waiting pipelined calls to the source of the results, if it is known. Must not be called under a lock.</summary>
+    /// <summary>
+    /// Forwards waiting pipelined calls to the tail call or the peer that will provide the results, if there is one yet. Must not be called
+    /// under a lock.
+    /// </summary>
     internal void ForwardPipelined()
     {
         // A loop instead of recursion, because a chain of tail calls can be long enough to overflow the stack.
@@ -233,7 +238,7 @@ public abstract class CallContext
         }
     }
 
-    /// <returns>The tail call, if it has pipelined calls to forward now.</returns>
+    /// <returns>The tail call, which may now have pipelined calls of its own to forward; null if there is none to visit.</returns>
     private OutgoingCall? ForwardOwnPipelined()
     {
         OutgoingCall? tail;
@@ -278,10 +283,12 @@ public abstract class CallContext
     /// <param name="results">Ownership passes to this method.</param>
     internal abstract void CompleteWith(RpcMessage results);
 
-    /// <summary>Called when the tail call has ended. Its outcome counts once the handler has returned too.</summary>
+    /// <summary>
+    /// Called when the tail call has ended. This call ends with that outcome, but not before its own handler has returned.
+    /// </summary>
     internal void TailSettled(RpcMessage? results, RpcException? error)
     {
-        // This also applies to forwarded calls, which have no handler on this side.
+        // A forwarded call has no handler on this side, so it may not have a LocalRun yet.
         var run = _run ??= new LocalRun(this);
         if (!run.KeepsOutcome(results, error))
         {
@@ -290,8 +297,8 @@ public abstract class CallContext
     }
 
     /// <summary>
-    /// Signals <see cref="Cancellation"/>, because the caller has lost interest, or because it may no longer make the call. Must not be
-    /// called after the handler has ended.
+    /// Signals <see cref="Cancellation"/>, because the caller no longer wants the results, or is no longer allowed to make the call. Must
+    /// not be called after the handler has ended.
     /// </summary>
     public void Cancel()
     {
@@ -327,11 +334,15 @@ public abstract class CallContext
     /// <summary>A message for the results.</summary>
     private protected virtual RpcMessage NewResults() => RpcMessage.NewReturn();
 
-    /// <summary>The capability at a path, if the outcome is known. The caller owns one reference. Runs under the call's lock.</summary>
+    /// <summary>
+    /// The capability at a path of the results; null while the call has no outcome. The caller owns one reference. Runs under the call's
+    /// lock.
+    /// </summary>
     private protected abstract ClientHook? SettledAt(PipelinePath path);
 
     /// <summary>
-    /// A route to the future capability at a path, if the call has already been sent as a question. Must not be called under a lock.
+    /// A route to the future capability at a path, if the call has been sent over a connection; otherwise null. Must not be called under a
+    /// lock.
     /// </summary>
     private protected virtual ClientHook? RouteTo(PipelinePath path) => null;
 

@@ -53,7 +53,7 @@ public sealed class CallPace
         _rate = other._rate;
     }
 
-    /// <summary>Called on the receiving thread before each pause. It returns false for a peer that must not wait.</summary>
+    /// <summary>Called on the receiving thread before each pause. If it returns false, the pause is skipped.</summary>
     public Func<bool> MayPause { get; init; } = static () => true;
 
     internal void Failed() => Interlocked.Increment(ref _failed);
@@ -64,7 +64,7 @@ public sealed class CallPace
 
     /// <summary>Charges the wasteful calls since the last check, and returns how long the connection must pause its reads.</summary>
     /// <param name="open">The number of open calls.</param>
-    /// <param name="bytes">The memory that the peer holds.</param>
+    /// <param name="bytes">The bytes of memory that this process holds for the peer.</param>
     internal TimeSpan NextPause(int open, long bytes)
     {
         long piled = Math.Max(0, open - _openMost);

@@ -31,7 +31,7 @@ public sealed class Capability : ICapability
     /// <summary>The error with which every call fails; null if there is none.</summary>
     public RpcException? Error => Hook.Innermost().Error;
 
-    /// <summary>The code that must dispose the reference; null unless <see cref="LeakDetector"/> records it.</summary>
+    /// <summary>The stack trace of the code that must dispose the reference; null unless <see cref="LeakDetector"/> records it.</summary>
     internal System.Diagnostics.StackTrace? Origin { get; set; } = LeakDetector.Origin();
 
     internal ClientHook Hook => Volatile.Read(ref _hook) ?? throw new ObjectDisposedException(nameof(Capability));
@@ -138,7 +138,10 @@ public sealed class Capability : ICapability
         }
     }
 
-    /// <summary>Adds a reference to the hook. The finalizer must not release the last one meanwhile.</summary>
+    /// <summary>
+    /// Returns the hook, which is the internal target of this reference, with one more count. Keeps this object alive meanwhile, so that
+    /// its finalizer cannot release the last count.
+    /// </summary>
     internal ClientHook ShareHook()
     {
         var hook = Hook.AddReference();

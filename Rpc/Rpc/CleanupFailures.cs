@@ -3,13 +3,13 @@ using Wetware.Core.Threading;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Exceptions that no caller can receive: from the disposal of a server, from callbacks of a cancellation, and from background work
-/// of the library that belongs to no connection or node. They end nothing.
-/// While nothing watches them, they go to standard error and to <see cref="TaskScheduler.UnobservedTaskException"/>.
+/// Exceptions that no caller can receive: from the disposal of a server, from callbacks of a cancellation, and from background work of the
+/// library that belongs to no connection or node. They end neither a connection nor the process. While nothing watches them, they go to
+/// standard error and to <see cref="TaskScheduler.UnobservedTaskException"/>.
 /// </summary>
 public static class CleanupFailures
 {
-    /// <summary>Reports the failures of this process until it is canceled.</summary>
+    /// <summary>Reports the failures of this process until the token is canceled.</summary>
     /// <param name="report">Called on any thread. It must not throw.</param>
     /// <param name="cancellationToken">Ends the task without an error.</param>
     public static async Task WatchAsync(Action<Exception> report, CancellationToken cancellationToken)

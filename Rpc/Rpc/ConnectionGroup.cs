@@ -10,7 +10,9 @@ public sealed class ConnectionGroup : IDisposable
     private readonly HashSet<RpcConnection> _open = [];
     private bool _isClosed;
 
-    /// <summary>Starts a connection, which owns the transport. After the group has begun to end, the connection closes at once.</summary>
+    /// <summary>
+    /// Starts a connection, which owns the transport. If the group is draining or disposed, the connection closes at once.
+    /// </summary>
     public RpcConnection Start(FrameTransport transport, RpcOptions options)
     {
         lock (_gate)

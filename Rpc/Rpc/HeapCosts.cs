@@ -12,7 +12,7 @@ internal static class HeapCosts
     /// <summary>A call in progress, without its parameters: its entry in the answer table, and the state of a handler that waits.</summary>
     public const int Call = 1536;
 
-    /// <summary>The entry of a call that has returned, until the peer finishes it.</summary>
+    /// <summary>The entry of a call that has returned, until the peer sends its Finish message.</summary>
     public const int Answer = 512;
 
     /// <summary>The error of a call that has returned, with its stack trace but without its text.</summary>
@@ -24,12 +24,12 @@ internal static class HeapCosts
     /// <summary>A capability that the peer holds: the entry in the table, and a small object behind it.</summary>
     public const int Export = 384;
 
-    /// <summary>A promise whose calls wait for a disembargo.</summary>
+    /// <summary>An embargo: a promise whose calls are held back until earlier calls have returned through the peer.</summary>
     public const int Embargo = 384;
 
     /// <summary>A call of this side that the peer has not answered.</summary>
     public const int Question = 768;
 
-    /// <summary>A call or disembargo that waits in a queue.</summary>
+    /// <summary>A call or a Disembargo message that waits in a queue.</summary>
     public const int Waiting = 128;
 }

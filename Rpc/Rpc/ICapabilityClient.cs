@@ -12,7 +12,7 @@ public interface ICapabilityClient<TSelf> : IDisposable
     Capability Capability { get; }
 
     /// <summary>
-    /// Creates a view of a reference. It does not check whether the object implements the interface. If it does not, calls fail.
+    /// Creates a view of a reference without checking the object's type. If the object does not implement the interface, calls fail.
     /// </summary>
     static abstract TSelf From(Capability capability);
 }

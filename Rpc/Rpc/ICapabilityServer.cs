@@ -10,7 +10,7 @@ public interface ICapabilityServer
     /// <summary>
     /// Starts a call. Calls of one connection start one after another, in the order they were sent, and each runs up to its first await.
     /// Calls of different connections run in parallel. While a streaming call (<c>-> stream</c>) runs, later calls wait until it has ended.
-    /// The method must not block, because it runs on the connection's loop.
+    /// The method must not block, because it runs on the thread that receives the connection's messages.
     /// </summary>
     /// <param name="interfaceId">The interface that declares the method.</param>
     /// <param name="methodId">The method's ordinal.</param>

@@ -7,10 +7,10 @@ namespace Wetware.Rpc;
 /// <summary>
 /// Converts streaming calls to a handler into an asynchronous sequence. Items keep their order, and those that arrived before a failure are
 /// yielded before it. An item is stored when its call arrives. If the reader is slow, the call returns later, which slows the sender.
-/// Supports one reader. Invariant: as many calls wait as there are unread items beyond the limit.
+/// Supports one reader. Invariant: one call waits for each unread item beyond the limit.
 /// </summary>
 /// <param name="itemsMax">
-/// The number of unread items up to which calls return at once. The sender's window limits the number beyond it.
+/// The number of unread items up to which calls return at once. The sender's window limits how many more can arrive.
 /// </param>
 public sealed class Inflow<T>(int itemsMax)
 {
@@ -25,7 +25,8 @@ public sealed class Inflow<T>(int itemsMax)
     /// <exception cref="RpcException">The reader has stopped.</exception>
     public ValueTask TakeAsync(CallContext call, T item)
     {
-        // Let later calls deliver their items now. If they waited in the queue, their items would be lost when the connection ends.
+        // Let later calls deliver their items now. If they waited in the object's call queue, their items would be lost when the connection
+        // ends.
         call.LetLaterCallsStart();
         TaskCompletionSource? room = null;
         lock (_gate)

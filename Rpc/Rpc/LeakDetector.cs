@@ -3,14 +3,17 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Rpc;
 
-/// <summary>Releases and counts the references that the garbage collector finds without having been disposed.</summary>
+/// <summary>Releases and counts the capability references that were garbage-collected without having been disposed.</summary>
 public static class LeakDetector
 {
     private const string Switch = "Wetware.Rpc.LeakDetection";
 
     private static long s_found;
 
-    /// <summary>Raised on the thread pool once for each lost reference, with its origin. A handler must not throw.</summary>
+    /// <summary>
+    /// Raised on the thread pool once for each leaked reference, with the stack trace of its creation if that was recorded. A handler must
+    /// not throw.
+    /// </summary>
     public static event Action<string>? Found;
 
     /// <summary>
@@ -19,12 +22,14 @@ public static class LeakDetector
     /// </summary>
     public static bool IsOn { get; } = AppContext.TryGetSwitch(Switch, out var isOn) && isOn;
 
-    /// <summary>The number of lost references since the start.</summary>
+    /// <summary>The number of leaked references since the process started.</summary>
     public static long Count => Volatile.Read(ref s_found);
 
     internal static StackTrace? Origin() => IsOn && Found is not null ? new StackTrace(skipFrames: 2, fNeedFileInfo: false) : null;
 
-    /// <summary>A release can send a message and dispose a server, which the finalizer's thread must not wait for.</summary>
+    /// <summary>
+    /// Release on the thread pool: a release can send a message and dispose a server, and the finalizer thread must not wait for that.
+    /// </summary>
     internal static void Lost(IDisposable reference, StackTrace? origin) => Guard.Unowned.Queue(lost => Release(lost, origin), reference);
 
     private static void Release(IDisposable reference, StackTrace? origin)

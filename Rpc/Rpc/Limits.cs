@@ -4,14 +4,14 @@ namespace Wetware.Rpc;
 public static class Limits
 {
     /// <summary>
-    /// The number of steps from an answer to one of its capabilities. More steps break the protocol. Cap'n Proto itself nests messages 64
-    /// deep.
+    /// The maximum number of pointer fields on the path from a call's results to a capability. A longer path is a protocol error. Cap'n
+    /// Proto itself nests messages 64 deep.
     /// </summary>
     public const int PipelineDepthMax = 64;
 
     /// <summary>
-    /// Capabilities of one answer that are called before it arrives. Calls to further ones fail as overloaded. Each call searches the list
-    /// of them.
+    /// The maximum number of capabilities in one answer that can be called before the answer arrives. Calls to further ones fail as
+    /// overloaded. Each call searches the list of them.
     /// </summary>
     internal const int PipelinedPathsMax = 1024;
 
@@ -28,7 +28,8 @@ public static class Limits
     internal const int PromisesInRowMax = 256;
 
     /// <summary>
-    /// Pointer fields whose pipeline paths are kept for reuse, per step. The path to a later field is created for each call.
+    /// Pipeline paths are cached for pointer fields with an index below this. The path to a field with a higher index is allocated for each
+    /// call.
     /// </summary>
     public const int PipelineFieldsInterned = 32;
 
@@ -56,7 +57,10 @@ public static class Limits
     /// <summary>Bytes that are encrypted for one write. The rest follows, so a peer that does not read holds no larger copy.</summary>
     internal const int TlsSendBytesMax = 2 * SendBatchBytes;
 
-    /// <summary>Bytes reserved for the headers and tags of the records of one write. A record has 22; the buffer grows for more.</summary>
+    /// <summary>
+    /// Bytes reserved for the headers and tags of the records of one write. Each TLS record needs 22; the buffer grows if this is not
+    /// enough.
+    /// </summary>
     internal const int TlsOverheadBytes = 512;
 
     /// <summary>
@@ -74,7 +78,8 @@ public static class Limits
     internal const int ShutdownCheckMilliseconds = 250;
 
     /// <summary>
-    /// Milliseconds for which one receiver may block a poller's thread before a new thread takes over. A batch of calls takes about 1 ms.
+    /// Milliseconds for which one connection may block a poller (a thread that receives for many sockets) before a new thread takes over. A
+    /// batch of calls takes about 1 ms.
     /// </summary>
     internal const int PollerBlockedMilliseconds = 20;
 
@@ -114,8 +119,8 @@ public static class Limits
     public const int FrameBytesDirect = 16 * 1024;
 
     /// <summary>
-    /// Bytes that are allocated for a large frame when it begins. More follows with what arrives, so that peers that only announce frames
-    /// get little. Must be larger than <see cref="ReceiveBytes"/>, from which the beginning is copied.
+    /// Bytes that are allocated for a large frame when it begins. The buffer grows as bytes arrive, so a peer cannot take much memory by
+    /// only announcing a large frame. Must be larger than <see cref="ReceiveBytes"/>, from which the beginning is copied.
     /// </summary>
     public const int FrameBytesFirst = 2 * ReceiveBytes;
 
@@ -131,7 +136,10 @@ public static class Limits
     /// <summary>Bytes of the first segment of a message that is built, which its pool keeps. Most calls and answers fit.</summary>
     public const int MessageBytesKept = 1024;
 
-    /// <summary>Capabilities of one incoming message. More break the protocol, because each takes table entries on this side.</summary>
+    /// <summary>
+    /// The maximum number of capabilities in one incoming message. More are a protocol error, because each takes table entries on this
+    /// side.
+    /// </summary>
     public const int MessageCapabilitiesMax = 64 * 1024;
 
     /// <summary>Segments of at least this many bytes are sent from their own memory. Smaller ones are copied to the batch.</summary>
@@ -151,14 +159,14 @@ public static class Limits
     public const int OutstandingCallsMax = 256 * 1024;
 
     /// <summary>
-    /// Calls that a peer may have open. One more ends the connection. Their memory is limited separately. The limit is larger than <see
-    /// cref="OutstandingCallsMax"/>, because finishes may be in flight.
+    /// Calls that a peer may have open. One more ends the connection. Their memory is limited separately. The limit is larger than
+    /// <see cref="OutstandingCallsMax"/>, because the peer's Finish messages, which close its calls, may still be in flight.
     /// </summary>
     public const int PeerCallsMax = 1024 * 1024;
 
     /// <summary>
-    /// Memory of answers that a peer keeps by not finishing its calls, in bytes. Its further calls fail as overloaded. One of the largest
-    /// messages fits.
+    /// Bytes of answers that this side keeps because the peer has not sent Finish for its calls. Above this, the peer's further calls fail
+    /// as overloaded. One of the largest messages fits.
     /// </summary>
     public const long HeldResultBytesMax = FrameBytesMax + InboundCallBytesMax;
 
@@ -169,14 +177,14 @@ public static class Limits
     public const long BuildingResultBytesMax = 2L * FrameBytesMax;
 
     /// <summary>
-    /// Capabilities that a peer may hold. Calls that would give it more fail as overloaded. Each keeps an object alive, and each
-    /// outstanding call may carry one.
+    /// The maximum number of this side's capabilities that a peer may hold. Calls that would give it more fail as overloaded. Each
+    /// capability keeps an object alive, and each outstanding call may carry one.
     /// </summary>
     public const int ExportsMax = OutstandingCallsMax;
 
     /// <summary>
-    /// Memory of messages for a peer that does not read, in bytes. New calls to it fail as overloaded, and its own calls wait. At twice
-    /// this size, the connection ends.
+    /// Memory of messages for a peer that does not read, in bytes. Above this, new calls to the peer fail as overloaded, and the peer's own
+    /// calls wait. At twice this size, the connection ends.
     /// </summary>
     public const long SendQueueBytesMax = 256L * 1024 * 1024;
 
@@ -186,10 +194,12 @@ public static class Limits
     /// </summary>
     internal const int UnsupportedMessagesMax = 16 * 1024;
 
-    /// <summary>Memory of one peer's calls in progress, in bytes. Its further calls wait. A small call takes about 2 KB.</summary>
+    /// <summary>
+    /// Memory of one peer's calls in progress, in bytes. Above this, the peer's further calls wait. A small call takes about 2 KB.
+    /// </summary>
     public const long InboundCallBytesMax = 32L * 1024 * 1024;
 
-    /// <summary>Memory of one peer's waiting calls, in bytes. Its further calls fail as overloaded.</summary>
+    /// <summary>Memory of one peer's waiting calls, in bytes. Above this, the peer's further calls fail as overloaded.</summary>
     public const long WaitingCallBytesMax = 64L * 1024 * 1024;
 
     /// <summary>
@@ -199,7 +209,8 @@ public static class Limits
     public const long PeerBytesMax = 1024L * 1024 * 1024;
 
     /// <summary>
-    /// Ids of a peer below this are looked up by index, higher ones by hash. So a peer that starts with a high id costs no extra memory.
+    /// Question and export ids that the peer assigns are looked up in an array if they are below this, and otherwise in a hash table. So a
+    /// peer that starts with a high id costs no extra memory.
     /// </summary>
     public const int TableSlotsDense = 4096;
 
@@ -248,6 +259,9 @@ public static class Limits
     /// </summary>
     internal const int DrainQuietMilliseconds = 2000;
 
-    /// <summary>Milliseconds before the next accept after one has failed. Without free descriptors, it would fail again at once.</summary>
+    /// <summary>
+    /// Milliseconds before the next accept after one has failed. If the process is out of file descriptors, an immediate retry would fail
+    /// too.
+    /// </summary>
     public const int AcceptPauseMilliseconds = 100;
 }

@@ -10,7 +10,7 @@ namespace Wetware.Rpc;
 /// <param name="shared">The quota that several connections share; null for none.</param>
 public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
 {
-    // Smaller changes are not reported to the shared quota, so that small calls cost nothing there.
+    // Changes smaller than this are not reported to the shared quota, so that small calls do not take its lock.
     private const long StepBytes = 64 * 1024;
 
     private Action<CloseReason>? _end;
@@ -27,7 +27,8 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
     }
 
     /// <summary>
-    /// Returns whether the connection may use the reserve of the shared quota. Called under a lock when the shared quota is exceeded.
+    /// Returns whether the connection may use the part of the shared quota that is reserved for preferred connections. Called under a lock
+    /// when the shared quota is exceeded.
     /// </summary>
     public Func<bool> IsPreferred { get; init; } = static () => false;
 
@@ -36,7 +37,9 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
     /// </summary>
     public object? Owner { get; init; }
 
-    /// <summary>The bytes that the peer holds, to the nearest 64 KiB. After the end of its connection, those that it held then.</summary>
+    /// <summary>
+    /// The bytes that this process holds for the peer, accurate to 64 KiB. After the connection has ended, the last value stays.
+    /// </summary>
     public long Bytes => Volatile.Read(ref _reported);
 
     /// <summary>Puts a connection under the quota.</summary>
@@ -63,7 +66,10 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
         shared?.Remove(_part!);
     }
 
-    /// <summary>Records what the peer holds now. Ends a connection if that is too much. Must not be called under a lock.</summary>
+    /// <summary>
+    /// Records the bytes that this process holds for the peer. Ends the connection if they exceed this quota. The shared quota may end any
+    /// of its connections. Must not be called under a lock.
+    /// </summary>
     internal void Report(long bytes)
     {
         if (_hasLeft)

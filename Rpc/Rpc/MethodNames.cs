@@ -35,7 +35,7 @@ internal static class MethodNames
 
         if (Volatile.Read(ref s_read) == Volatile.Read(ref s_loaded))
         {
-            // Another thread may have read them since the check above.
+            // Another thread may have read the attributes since the check above.
             return Volatile.Read(ref s_known).TryGetValue(interfaceId, out methods) ? methods : [];
         }
 

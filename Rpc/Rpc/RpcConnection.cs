@@ -7,8 +7,8 @@ using Wetware.Rpc.Vat;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// A connection to one peer over the Cap'n Proto RPC protocol. The transport's loop receives the peer's messages and runs handlers and
-/// continuations. Safe for concurrent use. One lock guards the state of the protocol, and no foreign code runs under it.
+/// A connection to one peer over the Cap'n Proto RPC protocol. The transport's receiving thread reads the peer's messages and runs handlers
+/// and continuations. Safe for concurrent use. One lock guards the state of the protocol, and no foreign code runs under it.
 /// </summary>
 public sealed class RpcConnection : IAsyncDisposable, IDisposable
 {
@@ -29,7 +29,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     /// <summary>Completes when the connection has ended, with the first reason.</summary>
     public Task<CloseReason> Closed => _closed.Task;
 
-    /// <summary>How often bytes have arrived. While it grows, a peer that answers late is busy and not frozen.</summary>
+    /// <summary>The number of reads that returned bytes. If it keeps growing, a peer that answers late is busy, not frozen.</summary>
     public long ReceiveCount => _core.Received;
 
     /// <summary>Why the connection ended; null while it is open.</summary>
@@ -44,7 +44,9 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Whether no question, answer, export, import or embargo is left. For tests that look for leaks.</summary>
+    /// <summary>
+    /// Whether the protocol's tables are empty: no call or capability is left in either direction. For tests that look for leaks.
+    /// </summary>
     internal bool IsIdle
     {
         get
@@ -62,7 +64,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     /// <summary>Bytes that wait to be sent. For tests of the memory that a peer can use.</summary>
     internal long SendQueueBytes => _core.Tables.SendQueue.Bytes;
 
-    /// <summary>The calls of the peer that it has not finished. For tests.</summary>
+    /// <summary>The number of the peer's calls that are still in the answer table. For tests.</summary>
     internal int AnswerCount => _core.Tables.Answers.Count;
 
     /// <summary>The memory that the peer takes, as it is charged, in bytes. For tests that compare it with the heap.</summary>
@@ -112,8 +114,9 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Closes the connection when no call is in progress in either direction. Meanwhile, new calls to the bootstrap capability fail as
-    /// disconnected. Other capabilities still work, because calls in progress may need their callbacks and streams. While the peer
-    /// holds one of those, it must also be quiet for two seconds, because a stream has no call in progress between its items.
+    /// disconnected. Other capabilities still work, because calls in progress may need their callbacks and streams. If the peer holds such
+    /// a capability, the close also waits until the peer has sent nothing for two seconds, because a stream has no call in progress between
+    /// its items.
     /// </summary>
     /// <param name="cancellationToken">The deadline. It closes the connection at once, and does not throw.</param>
     public Task DrainAsync(CancellationToken cancellationToken) => DrainByAsync(TimeProvider.System, cancellationToken);
@@ -127,13 +130,15 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         {
             await WhenQuietAsync(time).ConfigureAwait(false);
 
-            // A peer that has sent no message, such as a port check, expects no answers and would not answer the final question below.
+            // A peer that has sent no message, such as a port check, expects no answers and would not answer the final bootstrap request
+            // below.
             if (!_core.HasSpoken)
             {
                 break;
             }
 
-            // Closing a socket can discard what it has not sent. The answer to a last question proves that all answers have arrived.
+            // Closing a socket can discard what it has not sent. So send one last request: its answer proves that the peer has received
+            // everything before it.
             using var last = Bootstrap();
             await Task.WhenAny(last.WhenSettledAsync(), Closed).ConfigureAwait(false);
         } while (IsBusy());
@@ -142,7 +147,8 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Completes when the connection has ended and all handlers of the peer's calls have returned. Then what they use can be disposed.
+    /// Completes when the connection has ended and all handlers of the peer's calls have returned. After that, the objects that the
+    /// handlers use can be disposed.
     /// </summary>
     public async Task WhenHandledAsync()
     {
@@ -160,7 +166,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         End(new CloseReason(CloseKind.Local, reason));
     }
 
-    /// <summary>Ends the connection and waits until its loop has stopped.</summary>
+    /// <summary>Ends the connection and waits until its transport has stopped receiving and sending.</summary>
     public async ValueTask DisposeAsync()
     {
         Dispose();
@@ -271,7 +277,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Ends the connection. The first reason counts.</summary>
+    /// <summary>Ends the connection. If it has already ended, it keeps the first reason.</summary>
     internal void End(CloseReason reason)
     {
         var effects = EffectLists.Rent();

@@ -89,7 +89,10 @@ public sealed class RpcException : WetwareException
             ? new RpcException(Type, Reason, Limit, Message, stack, InnerException)
             : this;
 
-    /// <summary>A copy without cause and stack trace, which take several KB, for a peer that may never finish its call.</summary>
+    /// <summary>
+    /// A copy without the inner exception and stack trace, which take several KB. It is stored until the peer sends Finish, which may never
+    /// happen.
+    /// </summary>
     internal RpcException WithoutCause() => new(Type, Reason, Limit, Message, RemoteTrace, null);
 
     /// <summary>
@@ -98,7 +101,7 @@ public sealed class RpcException : WetwareException
     /// </summary>
     internal RpcException Copy() => CanceledBy(Canceler);
 
-    /// <summary>A copy for a call that a token has canceled. The calls that are pipelined on it get the same.</summary>
+    /// <summary>A copy for a call that a token has canceled. Calls to capabilities in that call's results get the same error.</summary>
     internal RpcException CanceledBy(CancellationToken token) =>
         new(Type, Reason, Limit, Message, RemoteTrace, InnerException) { Canceler = token };
 

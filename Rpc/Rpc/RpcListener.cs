@@ -24,7 +24,7 @@ public sealed class RpcListener : IDisposable
 
     /// <summary>Starts to listen.</summary>
     /// <param name="endPoint">An address and port (0 chooses one), or a path. The socket file of a dead process is replaced.</param>
-    /// <exception cref="SocketException">The address is in use, or does not belong to this machine.</exception>
+    /// <exception cref="SocketException">The address is in use, or does not belong to this host.</exception>
     public static RpcListener Listen(EndPoint endPoint)
     {
         ArgumentNullException.ThrowIfNull(endPoint);
@@ -48,7 +48,7 @@ public sealed class RpcListener : IDisposable
         }
     }
 
-    /// <summary>The next connection, plain.</summary>
+    /// <summary>Accepts the next connection, and returns its socket without TLS.</summary>
     /// <exception cref="OperationCanceledException">Canceled, or the listener was disposed.</exception>
     public async Task<Socket> AcceptAsync(CancellationToken cancellationToken = default)
     {

@@ -23,26 +23,30 @@ public sealed record RpcOptions
     /// </summary>
     public int FrameBytesMax { get; init; } = Limits.FrameBytesMax;
 
-    /// <summary>Bytes of the peer's calls in progress. When they are exceeded, its further calls wait.</summary>
+    /// <summary>Bytes of the peer's calls in progress. Above this limit, the peer's further calls wait.</summary>
     public long InboundCallBytesMax { get; init; } = Limits.InboundCallBytesMax;
 
-    /// <summary>Bytes of the peer's waiting calls. When they are exceeded, its further calls fail as overloaded.</summary>
+    /// <summary>Bytes of the peer's waiting calls. Above this limit, the peer's further calls fail as overloaded.</summary>
     public long WaitingCallBytesMax { get; init; } = Limits.WaitingCallBytesMax;
 
     /// <summary>
-    /// Bytes that wait to be sent. When they are exceeded, new calls of this side fail as overloaded, and calls of the peer wait. At twice
-    /// this size, the connection ends.
+    /// Bytes that wait to be sent. Above this limit, new calls of this side fail as overloaded, and calls of the peer wait. At twice this
+    /// size, the connection ends.
     /// </summary>
     public long SendQueueBytesMax { get; init; } = Limits.SendQueueBytesMax;
 
     /// <summary>Calls of this side that the peer has not answered. When there are more, new calls fail as overloaded.</summary>
     public int OutstandingCallsMax { get; init; } = Limits.OutstandingCallsMax;
 
-    /// <summary>Calls of the peer that it has not finished. One more ends the connection.</summary>
+    /// <summary>
+    /// The maximum number of the peer's open calls. A call is open until the peer sends Finish, unless its answer needs none. One more ends
+    /// the connection.
+    /// </summary>
     public int PeerCallsMax { get; init; } = Limits.PeerCallsMax;
 
     /// <summary>
-    /// Bytes of results that the peer keeps by not finishing its calls. When they are exceeded, its further calls fail as overloaded.
+    /// Bytes of results that this side keeps because the peer has not sent Finish for its calls. Above this limit, the peer's further calls
+    /// fail as overloaded.
     /// </summary>
     public long HeldResultBytesMax { get; init; } = Limits.HeldResultBytesMax;
 
@@ -52,7 +56,10 @@ public sealed record RpcOptions
     /// </summary>
     public long BuildingResultBytesMax { get; init; } = Limits.BuildingResultBytesMax;
 
-    /// <summary>Capabilities that the peer holds. Calls of either side that would give it more fail as overloaded.</summary>
+    /// <summary>
+    /// The maximum number of this side's capabilities that the peer may hold. Calls of either side that would give it more fail as
+    /// overloaded.
+    /// </summary>
     public int ExportsMax { get; init; } = Limits.ExportsMax;
 
     /// <summary>
@@ -72,16 +79,16 @@ public sealed record RpcOptions
     public bool RunContinuationsAsynchronously { get; init; } = true;
 
     /// <summary>
-    /// A socket gets its own receiving thread while the process has fewer of them than this. Otherwise it shares one. A thread of its own
-    /// saves a system call for each message, and keeps a slow handler from delaying other connections. The connections of a Wetware node or
-    /// client do not count, because each has its own threads.
+    /// A socket gets its own receiving thread while the process has fewer such threads than this. Otherwise the socket shares a thread with
+    /// others. A thread of its own saves a system call for each message, and keeps a slow handler from delaying other connections. The
+    /// connections of a Wetware node or client do not count, because each has its own threads.
     /// </summary>
     public int ReceiveThreadsMax { get; init; } = Limits.ReceiveThreadsMax;
 
     /// <summary>
     /// How long the peer may send nothing while calls of this side wait for it. Then the connection ends, and the calls fail as
-    /// disconnected. A call may take longer: while a call waits, the connection asks the peer whether it is there. Null for no limit.
-    /// Set it on both sides: a side that has it also sends keep-alives while a long message arrives.
+    /// disconnected. A call may take longer: while a call waits, the connection pings the peer. Null for no limit. Set it on both sides: a
+    /// side that has it also sends keep-alives while a long message arrives.
     /// </summary>
     public TimeSpan? SilenceMax { get; init; }
 

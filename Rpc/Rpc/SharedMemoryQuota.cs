@@ -3,9 +3,10 @@ using Wetware.Core;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Limits the total memory that the peers of several connections can make this process hold. When the limit is exceeded, the owner that
-/// holds the most loses its largest connection, so that owners that hold little can continue. Three quarters of the limit are reserved for
-/// preferred connections: while those stay within the reserve, only other connections are ended. Safe for concurrent use.
+/// Limits the total memory that the peers of several connections can make this process hold. When the limit is exceeded, connections are
+/// grouped by owner, such as an account, and the largest connection of the largest group is ended. So owners that use little memory can
+/// continue. Three quarters of the limit are reserved for preferred connections: while those stay within the reserve, only other
+/// connections are ended. Safe for concurrent use.
 /// </summary>
 /// <param name="bytesMax">The limit in bytes.</param>
 public sealed class SharedMemoryQuota(long bytesMax)
@@ -25,7 +26,7 @@ public sealed class SharedMemoryQuota(long bytesMax)
     /// <param name="part">
     /// Ends the connection for a reason, on another thread. The delegate is also the connection's key in this class.
     /// </param>
-    /// <param name="isPreferred">Returns whether it can use the reserve.</param>
+    /// <param name="isPreferred">Returns whether the connection can use the reserved three quarters.</param>
     /// <param name="owner">Connections with equal owners count together; null if it counts alone.</param>
     internal void Add(Action<string> part, Func<bool> isPreferred, object? owner = null)
     {
@@ -45,7 +46,7 @@ public sealed class SharedMemoryQuota(long bytesMax)
         }
     }
 
-    /// <summary>Records what one connection holds now. Ends connections while all hold too much.</summary>
+    /// <summary>Records what one connection holds now. Ends connections until the total is within the limit.</summary>
     internal void Update(Action<string> part, long bytes)
     {
         List<(Action<string> End, string Reason)>? ended = null;

@@ -31,22 +31,26 @@ public readonly struct Answer<TResults, TPipeline>(Answer untyped) : IDisposable
     public TPipeline Pipeline => TPipeline.Of(untyped, PipelinePath.Root);
 
     /// <summary>
-    /// Waits for the results. Code after the await continues in the current context. Without one, it runs where <see
-    /// cref="RpcOptions.RunContinuationsAsynchronously"/> says. A canceled call throws <see cref="OperationCanceledException"/>.
+    /// Waits for the results. Code after the await continues in the current context. Without a context, the code runs on the thread pool or
+    /// the receiving thread: see <see cref="RpcOptions.RunContinuationsAsynchronously"/>. A canceled call throws
+    /// <see cref="OperationCanceledException"/>.
     /// </summary>
     public Awaiter GetAwaiter() => new(untyped, capturesContext: true);
 
     /// <summary>Chooses whether an await continues in the current context, as for a task.</summary>
     public Awaiter ConfigureAwait(bool continueOnCapturedContext) => new(untyped, continueOnCapturedContext);
 
-    /// <summary>The results as a task, for <c>Task.WhenAll</c> and the like. The answer must still be disposed, after their use.</summary>
+    /// <summary>The results as a task, for <c>Task.WhenAll</c> and the like. Dispose the answer after you have used the results.</summary>
     public async Task<TResults> AsTask() => await ConfigureAwait(false);
 
     /// <summary>Waits for the end of the call, ignores the results, and disposes the answer.</summary>
     public Task WhenDoneAsync() => untyped.WhenDoneAsync();
 
     /// <summary>Waits for the results, selects a value from them, and disposes the answer.</summary>
-    /// <param name="select">Selects the value. It must not belong to the message, as a reader or a borrowed capability does.</param>
+    /// <param name="select">
+    /// Selects the value. The value must not refer to the message, which is freed afterwards: do not return a reader or a borrowed
+    /// capability.
+    /// </param>
     public async Task<T> ThenAsync<T>(Func<TResults, T> select)
     {
         ArgumentNullException.ThrowIfNull(select);
@@ -67,7 +71,7 @@ public readonly struct Answer<TResults, TPipeline>(Answer untyped) : IDisposable
         /// <summary>Makes the result of <see cref="ConfigureAwait"/> awaitable.</summary>
         public Awaiter GetAwaiter() => this;
 
-        /// <summary>Whether the results are there.</summary>
+        /// <summary>Whether the answer has arrived, so that the await need not suspend.</summary>
         public bool IsCompleted => untyped.IsCompleted;
 
         /// <summary>The results. Throws <see cref="RpcException"/> if the call failed.</summary>

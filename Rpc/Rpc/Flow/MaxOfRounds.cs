@@ -1,6 +1,6 @@
 namespace Wetware.Rpc.Flow;
 
-/// <summary>The largest sample of the last ten rounds.</summary>
+/// <summary>The largest sample of the last ten rounds. A round is one round trip of the stream.</summary>
 internal sealed class MaxOfRounds
 {
     private const int Rounds = 10;

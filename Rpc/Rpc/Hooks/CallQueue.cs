@@ -14,7 +14,7 @@ internal sealed class CallQueue(LocalHook hook)
     private bool _isHeld;
     private bool _isDraining;
 
-    /// <summary>Makes later calls wait until <see cref="LetGo"/>.</summary>
+    /// <summary>Makes later calls wait until <see cref="LetGo"/> is called.</summary>
     public void Hold()
     {
         hook.AddUse();
@@ -47,7 +47,7 @@ internal sealed class CallQueue(LocalHook hook)
         }
     }
 
-    /// <summary>Starts the waiting calls, after the call that they waited for has ended.</summary>
+    /// <summary>Releases one hold. If no other hold remains, starts the waiting calls in order.</summary>
     public void LetGo()
     {
         bool drains;

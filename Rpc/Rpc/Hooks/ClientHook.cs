@@ -5,21 +5,21 @@ using Wetware.Rpc.Flow;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// The target of a reference: a local object, a remote capability, a promise or an error. References are counted by hand: each place that
-/// stores a hook owns one. Safe for concurrent use. Invariant: the count never rises from zero again.
+/// A hook is the target of a capability reference: a local object, a remote capability, a promise or an error. References are counted by
+/// hand: each place that stores a hook owns one. Safe for concurrent use. Invariant: the count never rises from zero again.
 /// </summary>
 internal abstract class ClientHook
 {
     private int _references = 1;
     private StreamGate? _stream;
 
-    /// <summary>The largest number of resolved remote promises on any chain that leads to this hook.</summary>
+    /// <summary>The largest number of resolved remote promises in any chain of promises that ends at this hook.</summary>
     private int _promisesBefore;
 
     /// <summary>The target of a resolved promise; null if this is unresolved or not a promise. Borrowed.</summary>
     public virtual ClientHook? Resolution => null;
 
-    /// <summary>Whether calls here wait, or may take another route later.</summary>
+    /// <summary>Whether this is an unresolved promise, whose calls are queued or may take another route later.</summary>
     public virtual bool IsUnsettled => false;
 
     /// <summary>The error with which every call fails; null if there is none.</summary>
@@ -39,7 +39,9 @@ internal abstract class ClientHook
     /// <param name="mark">Passed on once.</param>
     public virtual void Pass(IOrderMark mark) => mark.Arrived(this);
 
-    /// <summary>Calls the listener once, when the promise is resolved. Calls it immediately if the promise has been resolved.</summary>
+    /// <summary>
+    /// Calls the listener once, when the promise is resolved. Calls the listener immediately if the promise has been resolved.
+    /// </summary>
     /// <param name="listener">The listener. It is called on the thread that resolves the promise, under no lock.</param>
     public virtual void WhenSettled(ISettleListener listener) => listener.Settled(this);
 
@@ -110,7 +112,9 @@ internal abstract class ClientHook
         return count;
     }
 
-    /// <summary>The error of a streaming call that was sent before the promise was resolved; null if there is none.</summary>
+    /// <summary>
+    /// The first streaming error found along the chain of resolved promises that starts at this hook; null if no streaming call has failed.
+    /// </summary>
     public RpcException? StreamError
     {
         get

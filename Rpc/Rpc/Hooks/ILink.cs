@@ -7,12 +7,12 @@ using Wetware.Rpc.Tracing;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A connection, as hooks and calls see it. The methods take the connection's lock or run foreign code. They must not be called under a
-/// lock.
+/// A connection, as calls and hooks (the targets of capability references) see it. A question is a call that this side has sent to the
+/// peer. The methods take the connection's lock or run foreign code. They must not be called under a lock.
 /// </summary>
 internal interface ILink
 {
-    /// <summary>Ends the connection after an exception.</summary>
+    /// <summary>Runs the connection's background work, and ends the connection if that work throws.</summary>
     Guard Guard { get; }
 
     /// <summary>The budget for results that the handlers of the peer's calls build.</summary>
@@ -37,7 +37,7 @@ internal interface ILink
     /// <returns>Whether the question was still open. If so, the caller must complete the call.</returns>
     bool Abandon(OutgoingCall call, uint version);
 
-    /// <summary>Why the peer may not receive more capabilities; null if it may.</summary>
+    /// <summary>The error to report if the peer may not receive this many more capabilities; null if it may.</summary>
     RpcException? RefusalToExport(int count);
 
     /// <summary>Answers a call of the peer.</summary>
@@ -46,10 +46,10 @@ internal interface ILink
     /// <summary>Reports that a call of the peer has been handled. Waiting calls can start.</summary>
     void Handled(IncomingCall call);
 
-    /// <summary>Answers a question with the results of a call that the peer made to this side.</summary>
+    /// <summary>Completes a call of this side with the results of a tail call that the peer made back to this side.</summary>
     void CompleteFromElsewhere(Taker taker, RpcMessage? results, RpcException? error);
 
-    /// <summary>Returns a capability in the results of a question.</summary>
+    /// <summary>Returns a promise for a capability in the future results of a call that was sent to the peer.</summary>
     /// <returns>The caller owns one reference. Null if the question has ended.</returns>
     PipelineHook? Pipeline(OutgoingCall call, uint version, PipelinePath path);
 

@@ -1,8 +1,8 @@
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// An ordering marker, which takes the same route as the earlier calls to a hook. When it arrives, all those calls have been delivered. A
-/// Disembargo message is an example.
+/// An ordering marker, which takes the same route as the earlier calls to a hook (the target of a capability reference). When it arrives,
+/// all those calls have been delivered. A Disembargo message is an example.
 /// </summary>
 internal interface IOrderMark
 {

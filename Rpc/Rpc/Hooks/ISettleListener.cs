@@ -5,7 +5,7 @@ internal interface ISettleListener
 {
     /// <summary>Called when the promise has been resolved or broken.</summary>
     /// <param name="promise">
-    /// The hook that the listener was added to. <see cref="ClientHook.Resolution"/> is set if it was a promise.
+    /// The reference that the listener was added to. <see cref="ClientHook.Resolution"/> is set if it was a promise.
     /// </param>
     void Settled(ClientHook promise);
 }

@@ -6,7 +6,9 @@ internal sealed class ImportHook(ILink link, uint importId, bool isPromise) : Re
     /// <summary>The peer's export id.</summary>
     public uint ImportId => importId;
 
-    /// <summary>How often the peer has sent it since the last release. Guarded by the connection's lock.</summary>
+    /// <summary>
+    /// How often the peer has sent this capability since this side last sent Release for it. Guarded by the connection's lock.
+    /// </summary>
     public uint References { get; set; }
 
     /// <summary>Whether this is a promise that the peer has not resolved yet.</summary>

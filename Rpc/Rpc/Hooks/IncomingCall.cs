@@ -6,8 +6,8 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// A call from a peer: an entry of the answer table. Pooled. Two references keep it from being recycled: the table holds one until the peer
-/// has finished the call, and the other lasts until the call has been handled. Some members are guarded by the connection's lock; their
-/// comments say so.
+/// has sent Finish for the call, and the other lasts until the call has been handled. Some members are guarded by the connection's lock;
+/// their comments say so. A question is a call as its sender tracks it.
 /// </summary>
 internal sealed class IncomingCall : CallContext
 {
@@ -28,7 +28,7 @@ internal sealed class IncomingCall : CallContext
     /// <summary>The memory that the call takes from the budget of calls in progress, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The memory that it takes after its return, until the peer finishes it. Guarded by the connection's lock.</summary>
+    /// <summary>The bytes that the call keeps between its Return and the peer's Finish. Guarded by the connection's lock.</summary>
     public long HeldBytes { get; set; }
 
     /// <summary>
@@ -125,7 +125,9 @@ internal sealed class IncomingCall : CallContext
         }
     }
 
-    /// <summary>Gives the results to a question of this side, now or when they are ready. Must not be called under a lock.</summary>
+    /// <summary>
+    /// Uses this call's results to answer a call of this side (a tail call), now or when they are ready. Must not be called under a lock.
+    /// </summary>
     public void GiveTo(Taker taker)
     {
         lock (Gate)

@@ -14,7 +14,7 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
     // The use count: one for all references together, plus one for each running or waiting call. Invariant: once zero, it stays zero.
     private int _uses = 1;
 
-    /// <summary>The {CapabilitySet{TServer}} that created the reference; null if none did.</summary>
+    /// <summary>The <c>CapabilitySet</c> that created the reference; null if none did.</summary>
     public object? Set => set;
 
     public ICapabilityServer Server => server;
@@ -42,7 +42,7 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
         }
     }
 
-    /// <summary>Makes later calls wait until the caller releases them.</summary>
+    /// <summary>Makes later calls wait until the caller calls <c>LetGo</c> on the returned queue.</summary>
     public CallQueue HoldCalls()
     {
         var calls = Volatile.Read(ref _calls) ?? MakeQueue();
@@ -51,8 +51,8 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
     }
 
     /// <summary>
-    /// Keeps the object alive for a call. This is not a reference, so a stream's sender still stops waiting when the last reference is
-    /// released.
+    /// Keeps the object alive for one call. A use is not a reference: the last reference can still be released, which ends the wait of a
+    /// stream's sender.
     /// </summary>
     public void AddUse() => Invariant.Check(Interlocked.Increment(ref _uses) > 1);
 

@@ -30,8 +30,8 @@ internal sealed class LocalRun
     }
 
     /// <summary>
-    /// Handles unexpected exceptions. For a remote call it ends the connection; otherwise the caller would wait forever for the lost
-    /// answer.
+    /// Handles unexpected exceptions. For a remote call, the guard ends the connection; otherwise the caller would wait forever for the
+    /// lost answer.
     /// </summary>
     private Guard Owner => (_call as IncomingCall)?.Link?.Guard ?? Guard.Unowned;
 
@@ -54,7 +54,7 @@ internal sealed class LocalRun
     /// <summary>Keeps the outcome of the tail call while the handler has not returned.</summary>
     /// <param name="results">The results. Ownership passes if they are kept.</param>
     /// <param name="error">The error; null if the call succeeded.</param>
-    /// <returns>False if the handler has returned, so the caller must complete the call now.</returns>
+    /// <returns>False if the handler has returned, so the code that called this method must complete the call now.</returns>
     public bool KeepsOutcome(RpcMessage? results, RpcException? error)
     {
         lock (_call.Gate)

@@ -8,8 +8,9 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// A call as its caller sees it: first a request, then an answer, whose capabilities can be called before it arrives. Pooled. It has two
-/// owners: the user's handle, and the hook or connection that delivers it. It returns to the pool when both have released it.
-/// <see cref="Version"/> distinguishes a stale handle from a valid one.
+/// owners: the user's handle, and the hook (the target of a capability reference) or connection that delivers it. It returns to the pool
+/// when both have released it. <see cref="Version"/> distinguishes a stale handle from a valid one. Once sent over a connection, a call is
+/// a question: an entry of that connection's question table.
 /// </summary>
 internal sealed class OutgoingCall : CallContext
 {
@@ -36,7 +37,7 @@ internal sealed class OutgoingCall : CallContext
 
     private Guard ConnectionGuard => _link?.Guard ?? Guard.Unowned;
 
-    /// <summary>The id of the question. Meaningful only while the connection knows the question.</summary>
+    /// <summary>The id of the question. Valid only while the question is in the connection's table.</summary>
     public uint QuestionId { get; set; }
 
     /// <summary>Whether the answer is there.</summary>
@@ -50,7 +51,7 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>The last promise that the call was delivered to. The call may still wait there.</summary>
     public PromiseHook? Promise { get; set; }
 
-    /// <summary>The code that sent the call; null unless <see cref="LeakDetector"/> records it.</summary>
+    /// <summary>The stack trace of the code that sent the call; null unless <see cref="LeakDetector"/> records it.</summary>
     public StackTrace? Origin { get; set; }
 
     /// <summary>Whether this is a tail call, whose outcome becomes that of another call.</summary>
@@ -84,7 +85,8 @@ internal sealed class OutgoingCall : CallContext
     public void Continue(CallContext outer) => Trace = outer.TraceOfCalls;
 
     /// <summary>
-    /// Like <see cref="Continue"/>, for a forwarded call, which has no handler on this side. The current activity is not its caller.
+    /// Like <see cref="Continue"/>, for a forwarded call, which has no handler on this side. The current activity is ignored, because it
+    /// does not belong to the original caller.
     /// </summary>
     public void ContinueForwarded(CallContext outer)
     {
@@ -127,7 +129,9 @@ internal sealed class OutgoingCall : CallContext
         Send();
     }
 
-    /// <summary>Prepares a request as the tail call of <paramref name="outer"/>.</summary>
+    /// <summary>
+    /// Links the request as the tail call of <paramref name="outer"/> without delivering it. The connection then sends it itself.
+    /// </summary>
     public void PrepareFor(CallContext outer)
     {
         _outer = outer;
@@ -146,10 +150,13 @@ internal sealed class OutgoingCall : CallContext
         Send();
     }
 
-    /// <summary>The target of the request. The window of a stream belongs to it.</summary>
+    /// <summary>The target of the request. Streaming calls use this target's flow-control window.</summary>
     public ClientHook Destination => _destination!;
 
-    /// <summary>Cancels the call when the token is canceled before the answer. Later, the token does not keep it alive.</summary>
+    /// <summary>
+    /// Cancels the call when the token is canceled before the answer. The registration is removed when the answer arrives, so the token
+    /// does not keep the call alive.
+    /// </summary>
     public void CancelWith(CancellationToken token)
     {
         (_token, _abortVersion) = (token, Version);
@@ -262,7 +269,9 @@ internal sealed class OutgoingCall : CallContext
         return link?.Pipeline(this, version, path);
     }
 
-    /// <summary>Cancels the call. A question ends at once. A call to a local object ends when its handler has noticed.</summary>
+    /// <summary>
+    /// Cancels the call. A call that was sent to a peer ends at once. A call to a local object ends when its handler returns.
+    /// </summary>
     public void Abort(uint version)
     {
         if (Abandon(version))
@@ -366,7 +375,7 @@ internal sealed class OutgoingCall : CallContext
     private void PassOnElsewhere(CallContext outer, RpcMessage? response, RpcException? error, uint version) =>
         ((outer as IncomingCall)?.Link?.Guard ?? ConnectionGuard).Queue(call => call.PassOn(outer, response, error, version), this);
 
-    /// <summary>Ends this tail call, whose outcome is that of <paramref name="outer"/>.</summary>
+    /// <summary>Ends this tail call, and passes its outcome to <paramref name="outer"/>.</summary>
     private void PassOn(CallContext outer, RpcMessage? response, RpcException? error, uint version)
     {
         (outer as OutgoingCall)?._continuesElsewhere |= _continuesElsewhere;

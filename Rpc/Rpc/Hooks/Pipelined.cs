@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// The capabilities that were pipelined on one call before its results arrived. There is one hook per path, so that calls through the same
-/// path keep their order. Not safe for concurrent use: the call locks it.
+/// The capabilities in one call's results that were requested before the results arrived (promise pipelining). There is one hook (call
+/// target) per path, so that calls through the same path keep their order. Not safe for concurrent use: the call locks it.
 /// </summary>
 internal struct Pipelined
 {

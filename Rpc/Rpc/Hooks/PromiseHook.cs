@@ -4,9 +4,9 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// A reference to a target that is not known yet. Calls wait in a queue and are forwarded in order when the target is known. Calls that
-/// arrive while the queue drains wait behind it (E-order). The resolution is published only after the queue has drained, because a caller
-/// that knew it earlier could call the target directly and overtake the queue. Invariant: while there is no resolution, every call goes
-/// through the queue.
+/// arrive while the queue drains wait behind the queued ones, which keeps Cap'n Proto's call order (E-order). The resolution is published
+/// only after the queue has drained, because a caller that knew it earlier could call the target directly and overtake the queue.
+/// Invariant: while there is no resolution, every call goes through the queue.
 /// </summary>
 internal sealed class PromiseHook : ClientHook
 {

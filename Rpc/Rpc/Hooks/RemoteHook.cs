@@ -4,8 +4,8 @@ using Wetware.Rpc.Flow;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A remote capability: an import, or a capability in results that have not arrived. When the peer resolves a promise, later calls take the
-/// new route. The mutable state is guarded by the connection's lock.
+/// A remote capability: an import (a capability that the peer exports), or a capability in results that have not arrived. When the peer
+/// resolves a promise, later calls take the new route. The mutable state is guarded by the connection's lock.
 /// </summary>
 internal abstract class RemoteHook(ILink link) : ClientHook
 {
@@ -19,7 +19,10 @@ internal abstract class RemoteHook(ILink link) : ClientHook
 
     public override RpcException? Error => Volatile.Read(ref _redirect)?.Error;
 
-    /// <summary>Whether a call was sent by this route. If so, a new route needs an embargo.</summary>
+    /// <summary>
+    /// Whether a call was sent by this route. If so, a new route needs an embargo, which holds back new calls until the earlier ones have
+    /// arrived.
+    /// </summary>
     public bool HasBeenCalled { get; set; }
 
     public override void Deliver(CallContext call) => link.Deliver(this, call);

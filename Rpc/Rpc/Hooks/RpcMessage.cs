@@ -7,9 +7,9 @@ using Wetware.Rpc.Transport;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A message of the protocol, received or built, with its payload and capabilities. Pooled and counted: the answer that reads it and the
-/// batch that sends it may hold it at the same time. Parameters and results are built inside their Call or Return, so that sending copies
-/// nothing.
+/// A message of the protocol, received or built, with its payload and capabilities. Pooled and reference-counted: the answer that reads it
+/// and the batch that sends it may hold it at the same time. Parameters and results are built inside their Call or Return, so that sending
+/// copies nothing. Call, Return, Finish, Release, Resolve, Disembargo and Abort are the message types of rpc.capnp.
 /// </summary>
 internal sealed class RpcMessage : FramedMessage
 {
@@ -89,7 +89,9 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>Creates a Return of a kind without content.</summary>
+    /// <summary>
+    /// Creates a Return that carries neither results nor an error, such as <c>canceled</c> or <c>resultsSentElsewhere</c>.
+    /// </summary>
     public static RpcMessage NewBareReturn(uint answerId, ushort tag)
     {
         var message = NewBuilt(Wire.Return, Wire.ReturnSize);
@@ -99,7 +101,9 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>Creates a Return that refers to the results of another question.</summary>
+    /// <summary>
+    /// Creates a Return that tells the peer to take the results from another call that this side sent (<c>takeFromOtherQuestion</c>).
+    /// </summary>
     public static RpcMessage NewTakeFromOther(uint answerId, uint questionId)
     {
         var message = NewBuilt(Wire.Return, Wire.ReturnSize);
@@ -176,7 +180,7 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>Returns a message to its sender as unimplemented.</summary>
+    /// <summary>Creates an Unimplemented message, which echoes a received message to its sender.</summary>
     public static RpcMessage NewUnimplemented(RpcMessage original)
     {
         var message = RentBuilder();
@@ -244,7 +248,7 @@ internal sealed class RpcMessage : FramedMessage
     /// <param name="hook">The capability. The message takes over one reference.</param>
     public void AddCapability(ClientHook hook) => Arena.Capabilities.Add(new Capability(hook));
 
-    /// <summary>Records the stack of the code that must dispose the message in each of its capabilities, for leak reports.</summary>
+    /// <summary>Stores in each capability of the message the stack trace of the code that must dispose it, for leak reports.</summary>
     /// <param name="origin">Null changes nothing.</param>
     public void Attribute(System.Diagnostics.StackTrace? origin)
     {
@@ -272,7 +276,7 @@ internal sealed class RpcMessage : FramedMessage
         }
     }
 
-    /// <summary>Replaces a capability of the payload, which others may hold too.</summary>
+    /// <summary>Replaces a capability of the payload. Other holders of this message see the change.</summary>
     /// <param name="path">Leads to a capability.</param>
     /// <param name="hook">Borrowed.</param>
     public void ReplaceHook(PipelinePath path, ClientHook hook)

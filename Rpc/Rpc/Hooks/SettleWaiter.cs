@@ -5,7 +5,7 @@ internal sealed class SettleWaiter : ISettleListener
 {
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes when no hook in the chain from <paramref name="hook"/> is a promise any more.</summary>
+    /// <summary>Completes when <paramref name="hook"/> and each promise that it resolves to have been resolved.</summary>
     public static Task For(ClientHook hook)
     {
         var end = hook.Innermost();

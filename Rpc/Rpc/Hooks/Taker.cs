@@ -1,4 +1,7 @@
 namespace Wetware.Rpc.Hooks;
 
-/// <summary>A question of this side that receives the results of a call from the peer.</summary>
+/// <summary>
+/// A question of this side that receives the results of a call from the peer. A question is an outgoing call, and the peer's call is the
+/// tail call that produces its results.
+/// </summary>
 internal abstract record Taker;

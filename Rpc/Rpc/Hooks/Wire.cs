@@ -5,7 +5,7 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// The layout of the messages in rpc.capnp: tags, and offsets in units of the field's own size, as the schema compiler assigns them.
-/// Written by hand for speed, because each call uses it four times.
+/// Written by hand for speed, because these offsets are on the path of every call.
 /// </summary>
 internal static class Wire
 {
@@ -48,7 +48,7 @@ internal static class Wire
     /// <summary>Bytes by which a trace context makes a Call longer, at most: a longer struct, and the context with its texts.</summary>
     public const int TraceBytesMax = 56 + 24 + 8 + Limits.TraceParentBytes + 8 + Limits.TraceStateBytesMax;
 
-    // Return. Two flags are true by default, so the bit on the wire says the opposite.
+    // The Return message. Two flags are true by default, so the bit on the wire says the opposite.
     public const int ReturnAnswerId = 0;
     public const int ReturnKeepParamCaps = 32;
     public const int ReturnNoFinishNeeded = 33;

@@ -6,7 +6,10 @@ using Wetware.Rpc.Vat;
 
 namespace Wetware.Rpc.Link;
 
-/// <summary>The calls of one connection in both directions: from hooks to the tables, and back as answers.</summary>
+/// <summary>
+/// Sends the calls and answers of one connection. It enters calls from hooks (the targets of capability references) in the protocol's
+/// tables, and returns the answers to the peer's calls. A question is a call that this side has sent.
+/// </summary>
 internal sealed class CallTraffic(LinkCore core)
 {
     /// <summary>The budget for results that the handlers of the peer's calls build.</summary>
@@ -18,7 +21,7 @@ internal sealed class CallTraffic(LinkCore core)
     /// <summary>The peer's address, for spans; null if it is unknown.</summary>
     public PeerAddress? Peer { get; } = PeerAddress.Of(core.Transport.Peer);
 
-    /// <summary>Why the peer may not receive more capabilities; null if it may.</summary>
+    /// <summary>The error to report if the peer may not receive this many more capabilities; null if it may.</summary>
     public RpcException? RefusalToExport(int count)
     {
         if (count == 0)
@@ -100,7 +103,7 @@ internal sealed class CallTraffic(LinkCore core)
         core.EndIfFull();
     }
 
-    /// <summary>Answers a question with the results of a call that the peer made to this side.</summary>
+    /// <summary>Completes a call of this side with the results of a tail call that the peer made back to this side.</summary>
     public void CompleteFromElsewhere(QuestionTaker taker, RpcMessage? results, RpcException? error)
     {
         var effects = EffectLists.Rent();
@@ -114,8 +117,8 @@ internal sealed class CallTraffic(LinkCore core)
         core.Flush();
     }
 
-    // A call from the peer whose target is at the peer returns as a tail call, so that its results never pass through this process. For
-    // another connection, a new call is made.
+    // Forwards a received call to a remote capability. If the target is at the peer that sent the call, the call goes back as a tail call,
+    // so that its results never pass through this process. Otherwise this side makes a new call and relays its results.
     private void Forward(RemoteHook hook, IncomingCall call)
     {
         var tail = OutgoingCall.Rent(hook, call.InterfaceId, call.MethodId);

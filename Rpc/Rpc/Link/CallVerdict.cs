@@ -9,6 +9,9 @@ internal enum CallVerdict
     /// <summary>The call waits until calls in progress have ended.</summary>
     Wait,
 
-    /// <summary>The call is refused, because too many calls are waiting, or because the peer keeps too many results unfinished.</summary>
+    /// <summary>
+    /// The call is refused, because too many calls are waiting, or because too many results are kept for calls that the peer has not sent
+    /// Finish for.
+    /// </summary>
     Refuse,
 }

@@ -5,7 +5,10 @@ using Wetware.Rpc.Vat;
 
 namespace Wetware.Rpc.Link;
 
-/// <summary>Runs the effects that the tables ask for, under no lock. Calls of the peer wait while they exceed the budget.</summary>
+/// <summary>
+/// Runs effects: actions, such as delivering a call, that the protocol collects under the connection's lock and that must run outside it.
+/// Calls of the peer wait while they exceed their memory budget.
+/// </summary>
 internal sealed class EffectRunner(InboundBudget budget, Lock gate)
 {
     private volatile ClientHook? _refused;

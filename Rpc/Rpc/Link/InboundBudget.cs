@@ -5,9 +5,9 @@ namespace Wetware.Rpc.Link;
 
 /// <summary>
 /// Limits the memory that one peer's calls take. When the budget is exceeded, or when too much is queued for the peer, its calls wait, and
-/// so do the disembargoes that follow them. All other messages are still processed, so two peers that both wait cannot deadlock. If a peer
-/// keeps too many results by not finishing its calls, further calls fail at once instead of waiting, because the peer may need one of their
-/// answers before it finishes the others. Invariant: no call overtakes a waiting one.
+/// so do the Disembargo messages that must stay behind those calls. All other messages are still processed, so two peers that both wait
+/// cannot deadlock. If a peer keeps too many results by not sending Finish for its calls, further calls fail at once instead of waiting,
+/// because the peer may need one of their answers before it sends Finish for the others. Invariant: no call overtakes a waiting one.
 /// </summary>
 internal sealed class InboundBudget(RpcOptions options, Tables tables)
 {
@@ -24,7 +24,8 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
     public long Bytes => Volatile.Read(ref _inProgress) + Volatile.Read(ref _waitingBytes) + ((long)_waiting.Count * HeapCosts.Waiting);
 
     /// <summary>
-    /// Decides whether a received call starts, waits or is refused. Also used for a disembargo's ordering marker, whose size is zero.
+    /// Decides whether a received call starts, waits or is refused. Also used for a Disembargo, with a size of zero, so that it keeps its
+    /// place behind waiting calls.
     /// </summary>
     public CallVerdict Admit(in Effect effect, long bytes)
     {

@@ -10,7 +10,10 @@ using Wetware.Rpc.Vat;
 
 namespace Wetware.Rpc.Link;
 
-/// <summary>The state that the parts of one connection share: the lock, the tables that it guards, and the transport.</summary>
+/// <summary>
+/// The state that the parts of one connection share: the lock, the tables that it guards, and the transport. The connection's loop is the
+/// thread that currently handles a batch of received messages. A question is a call that this side has sent.
+/// </summary>
 internal sealed class LinkCore : IVatLink
 {
     [ThreadStatic]
@@ -25,7 +28,8 @@ internal sealed class LinkCore : IVatLink
 
     private LinkCore? _outerLoop;
 
-    // The other connections to which this one's loop has relayed messages in its current batch. Invariant: empty between batches.
+    // The other connections to which this connection's receiving thread has relayed messages in its current batch. Invariant: empty between
+    // batches.
     private List<LinkCore>? _relayedTo;
 
     public LinkCore(RpcConnection connection, FrameTransport transport, RpcOptions options, ClientHook bootstrap)
@@ -70,31 +74,31 @@ internal sealed class LinkCore : IVatLink
     /// <summary>Handles the messages of the peer. Guarded by the connection's lock.</summary>
     public Inbound Inbound { get; }
 
-    /// <summary>Ends the questions to the peer. Guarded by the connection's lock.</summary>
+    /// <summary>Handles the peer's answers to the calls of this side. Guarded by the connection's lock.</summary>
     public Returns Returns { get; }
 
     /// <summary>The limit on the memory of the peer's calls.</summary>
     public InboundBudget Budget { get; }
 
-    /// <summary>Runs the effects that the tables ask for.</summary>
+    /// <summary>Runs the actions that the tables collected under the lock and that must run outside it.</summary>
     public EffectRunner Effects { get; }
 
-    /// <summary>Calls, both ways.</summary>
+    /// <summary>Sends calls and answers.</summary>
     public CallTraffic Calls { get; }
 
-    /// <summary>Capabilities, both ways.</summary>
+    /// <summary>Tracks the capability references that were sent and received.</summary>
     public ReferenceTraffic References { get; }
 
     /// <summary>Limits the memory that the peer takes.</summary>
     public MemoryQuota Quota { get; }
 
-    /// <summary>The memory that the peer takes now, in bytes.</summary>
+    /// <summary>The bytes of memory that this side holds for the peer now.</summary>
     public long HeapBytes => Budget.Bytes + Tables.HeapBytes + Calls.Building.Bytes + PartialBytes;
 
-    /// <summary>The memory of a message that has partly arrived, in bytes. Written by the loop.</summary>
+    /// <summary>The memory of a message that has partly arrived, in bytes. Written by the receiving thread.</summary>
     public int PartialBytes { get; set; }
 
-    /// <summary>How often bytes have arrived. Written by the loop.</summary>
+    /// <summary>How often bytes have arrived. Written by the receiving thread.</summary>
     public long Received { get; set; }
 
     /// <summary>Whether a whole message has arrived.</summary>
@@ -154,7 +158,7 @@ internal sealed class LinkCore : IVatLink
 
     void IVatLink.Disembargoed(uint embargoId, RemoteHook? pointsBack) => References.Disembargoed(embargoId, pointsBack);
 
-    /// <summary>Marks this thread as the connection's loop.</summary>
+    /// <summary>Marks this thread as the connection's receiving thread for one batch of messages.</summary>
     public void LoopBegins()
     {
         Invariant.Check(_relayedTo is not { Count: > 0 });
@@ -178,8 +182,8 @@ internal sealed class LinkCore : IVatLink
     }
 
     /// <summary>
-    /// Sends a relayed call or answer. If another connection's loop relays it, the write is deferred to the end of that loop's batch, so
-    /// that one write covers all relayed messages.
+    /// Sends a relayed call or answer. If another connection's receiving thread relays it, the write is deferred to the end of that
+    /// thread's batch, so that one write covers all relayed messages.
     /// </summary>
     public void FlushRelayed()
     {
@@ -193,7 +197,10 @@ internal sealed class LinkCore : IVatLink
         }
     }
 
-    /// <summary>Sends the waiting messages. On the loop's thread, this happens once per batch of received messages.</summary>
+    /// <summary>
+    /// Sends the waiting messages. On this connection's receiving thread, the write is deferred to the end of the batch of received
+    /// messages.
+    /// </summary>
     public void Flush()
     {
         if (!ReferenceEquals(t_looping, this))
@@ -236,7 +243,7 @@ internal sealed class LinkCore : IVatLink
     }
 
     /// <summary>Starts to gather the answers that this thread sends.</summary>
-    /// <returns>False if it does so already.</returns>
+    /// <returns>False if this thread is already gathering.</returns>
     public static bool TryGather()
     {
         var isFirst = !t_isGathering;
@@ -280,7 +287,10 @@ internal sealed class LinkCore : IVatLink
             ? question
             : null;
 
-    /// <summary>Finishes a question whose result is not needed. Must be called under the connection's lock.</summary>
+    /// <summary>
+    /// Sends Finish for a question whose caller has gone, unless a capability in its results is still referenced. Must be called under the
+    /// connection's lock.
+    /// </summary>
     public void FinishIfUnwanted(uint id, Question question)
     {
         if (question.Pipelines.Count == 0)

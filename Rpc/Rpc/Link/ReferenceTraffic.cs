@@ -45,7 +45,7 @@ internal sealed class ReferenceTraffic(LinkCore core)
         }
     }
 
-    /// <summary>Returns a capability in the results of a question.</summary>
+    /// <summary>Returns a promise for a capability in the future results of a call that was sent to the peer.</summary>
     /// <returns>The caller owns one reference. Null if the question has ended.</returns>
     public PipelineHook? Pipeline(OutgoingCall call, uint version, PipelinePath path)
     {
@@ -90,7 +90,7 @@ internal sealed class ReferenceTraffic(LinkCore core)
         core.Flush();
     }
 
-    /// <summary>An exported promise has settled.</summary>
+    /// <summary>Tells the peer that a promise that this side exported to it has been resolved.</summary>
     public void ExportSettled(ExportListener listener, ClientHook promise)
     {
         var effects = EffectLists.Rent();
@@ -107,7 +107,9 @@ internal sealed class ReferenceTraffic(LinkCore core)
         core.Flush();
     }
 
-    /// <summary>Returns a disembargo to the peer, after every call that the peer sent before it has been delivered.</summary>
+    /// <summary>
+    /// Echoes the peer's Disembargo message. Called when every call that the peer sent before that message has been delivered.
+    /// </summary>
     public void Disembargoed(uint embargoId, RemoteHook? pointsBack)
     {
         if (pointsBack is null)

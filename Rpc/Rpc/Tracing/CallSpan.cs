@@ -42,7 +42,7 @@ internal sealed class CallSpan
         : _caller is not null ? TraceContext.Of(_caller)
         : _incoming;
 
-    /// <summary>Starts to measure an outgoing call. It is reported only if it is sent over a connection.</summary>
+    /// <summary>Starts to measure an outgoing call. The call is reported only if it is sent over a connection.</summary>
     /// <param name="caller">The caller's activity; null if there is none.</param>
     /// <param name="incoming">The trace context of the call that this one passes on, used if there is no activity.</param>
     public static CallSpan OfClient(Activity? caller, TraceContext? incoming) => new(isServer: false, caller, incoming);

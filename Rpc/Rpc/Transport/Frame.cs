@@ -16,7 +16,9 @@ internal sealed class Frame
     /// <summary>Memory that is at least <see cref="Length"/> long.</summary>
     public byte[] Bytes { get; private set; } = [];
 
-    /// <summary>Bytes of the message; of one that has not arrived completely, those for which there is memory.</summary>
+    /// <summary>
+    /// The size of the message in bytes. While the message is still arriving, the number of bytes that have been allocated for it.
+    /// </summary>
     public int Length { get; private set; }
 
     /// <summary>A frame of undefined content.</summary>
@@ -62,6 +64,6 @@ internal sealed class Frame
         s_pool.Return(this);
     }
 
-    // Most frames of a program have similar sizes, so each pooled frame soon fits.
+    // Rounds up to a power of two. Most frames of a program have similar sizes, so a pooled array soon fits all of them.
     private static int KeptBytes(int length) => (int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)Math.Max(length, KeptBytesMin));
 }

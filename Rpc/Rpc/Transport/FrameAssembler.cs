@@ -56,8 +56,8 @@ internal sealed class FrameAssembler(int frameBytesMax, bool mayRest = false)
     }
 
     /// <summary>
-    /// The memory for the bytes after <see cref="Free"/>, for a receiver that can fill two buffers at once. It takes the beginning of the
-    /// frame after a large one.
+    /// The memory for the bytes after <see cref="Free"/>, for a receiver that can fill two buffers at once. It receives the first bytes of
+    /// the frame that follows a large one.
     /// </summary>
     public Memory<byte> Behind => _direct is null || _direct.Length < _directLength ? default : _shared.AsMemory(0, PeekBytes);
 

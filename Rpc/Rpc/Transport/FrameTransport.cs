@@ -10,10 +10,10 @@ public abstract class FrameTransport
     /// <summary>The name of the peer, for people.</summary>
     public abstract string Peer { get; }
 
-    /// <summary>Completes when the loops have stopped.</summary>
+    /// <summary>Completes when the transport has stopped receiving and sending.</summary>
     internal Task Stopped => _stopped.Task;
 
-    /// <summary>Starts the loops.</summary>
+    /// <summary>Starts receiving and sending.</summary>
     internal abstract void Start(ITransportSink sink);
 
     /// <summary>Sends the waiting messages, or leaves them to the thread that is sending. Never blocks.</summary>

@@ -5,7 +5,7 @@ namespace Wetware.Rpc.Transport;
 /// <summary>The user of a transport: it receives frames and provides messages to send.</summary>
 internal interface ITransportSink
 {
-    /// <summary>Runs the threads and work items of the transport.</summary>
+    /// <summary>Runs the threads and work items of the transport, and ends the connection if one of them throws.</summary>
     Guard Guard { get; }
 
     /// <summary>The largest accepted frame in bytes.</summary>

@@ -17,7 +17,7 @@ internal static class Liveness
     /// <summary>The number of probes without an answer before the connection closes.</summary>
     public const int QuestionsMax = 3;
 
-    /// <summary>Enables keep-alive. Does nothing for a socket within the machine.</summary>
+    /// <summary>Enables keep-alive. Does nothing for a socket that is not TCP, such as a Unix socket.</summary>
     public static void Watch(Socket socket)
     {
         if (socket.ProtocolType == ProtocolType.Tcp)

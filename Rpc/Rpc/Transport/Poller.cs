@@ -7,9 +7,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// A thread that receives for many sockets, with the epoll of Linux. Each ready socket gets one receive in a round,
-/// so a busy peer cannot starve the others. If a receiver blocks, a new thread takes over the other sockets.
-/// It has a thread and a descriptor only while it has sockets, and for a moment afterwards.
+/// A thread that receives for many sockets, with the epoll of Linux. Each ready socket gets one receive in a round, so a busy peer cannot
+/// starve the others. A receiver is the callback that reads one socket. If a receiver blocks, a new thread takes over the other sockets.
+/// The poller has a thread and an epoll descriptor only while it has sockets, and for a moment afterwards.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The timer holds nothing while no receiver runs.")]
 internal sealed unsafe partial class Poller
@@ -52,8 +52,8 @@ internal sealed unsafe partial class Poller
     /// <summary>Calls a receiver whenever its socket has bytes or has ended. The socket must stay open until it is removed.</summary>
     /// <param name="socket">The socket.</param>
     /// <param name="guard">The guard of the socket's connection, which ends it after an exception.</param>
-    /// <param name="receive">Never runs twice at a time. It may find no bytes.</param>
-    /// <param name="isDue">Whether to call it once without an event.</param>
+    /// <param name="receive">The receiver. It never runs concurrently with itself, and it may find no bytes.</param>
+    /// <param name="isDue">Whether to call the receiver once without an event.</param>
     /// <returns>False if the system's limit of descriptors or of watched sockets is reached, or the poller has failed.</returns>
     public bool TryAdd(Socket socket, Guard guard, Action receive, bool isDue)
     {

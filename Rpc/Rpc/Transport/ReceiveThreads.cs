@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// The threads that receive for the sockets of one owner, such as a node: one for each of the first sockets, and pollers for the others.
-/// Each ends when it has no socket, so there is nothing to dispose. Safe for concurrent use.
+/// The threads that receive for the sockets of one owner, such as a node: a dedicated thread for each of the first sockets, and shared
+/// epoll threads (pollers) for the others. Each thread ends when it has no socket, so there is nothing to dispose. Safe for concurrent use.
 /// </summary>
 internal sealed class ReceiveThreads
 {
@@ -15,7 +15,7 @@ internal sealed class ReceiveThreads
     /// <summary>For the sockets of the public <see cref="Transports"/>, which have no owner.</summary>
     public static ReceiveThreads Unowned { get; } = new();
 
-    /// <summary>Counts a thread for one socket, unless there are already <paramref name="countMax"/>.</summary>
+    /// <summary>Reserves a dedicated thread for one socket. Returns false if <paramref name="countMax"/> are already reserved.</summary>
     public bool TryTake(int countMax)
     {
         if (Interlocked.Increment(ref _dedicated) <= countMax)

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Wetware.Rpc.Transport;
 
-/// <summary>The file of a Unix socket, which stays when its process is killed.</summary>
+/// <summary>The file of a Unix socket, which stays when its process is killed. <c>DeleteIfStale</c> removes such a leftover.</summary>
 internal static class SocketFile
 {
     // The error of opening a socket as a file: ENXIO on Linux, EOPNOTSUPP on macOS, ERROR_CANT_ACCESS_FILE on Windows.

@@ -51,7 +51,7 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
         }
     }
 
-    /// <summary>Ends the extra thread, and then calls back. The socket must be shut down.</summary>
+    /// <summary>Ends the extra sending thread, and then runs the callback. The socket must have been shut down before.</summary>
     public void Stop(Action stopped)
     {
         lock (_wake)

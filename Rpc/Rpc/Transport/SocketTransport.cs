@@ -14,7 +14,7 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
     private bool _isClosing;
     private long _unwanted;
 
-    // Not zero if the last batch has ended early. Its remaining frames are handled after this time.
+    // The pause that the sink asked for in the last batch; zero for none. The frames left in that batch are handled after the pause.
     private TimeSpan _pause;
 
     public override string Peer { get; } = stream.Socket.RemoteEndPoint?.ToString() is { Length: > 0 } name ? name : "a Unix socket";

@@ -11,7 +11,7 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     /// <summary>The socket.</summary>
     public Socket Socket => socket;
 
-    /// <summary>The threads of its owner.</summary>
+    /// <summary>The receiving threads of the socket's owner, such as a node.</summary>
     public ReceiveThreads Threads => threads;
 
     /// <summary>Whether a receive waits for bytes. False if its thread serves other sockets too.</summary>
@@ -29,10 +29,10 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     /// <summary>Whether an exception means that the connection is lost.</summary>
     public static bool IsLoss(Exception failure) => failure is SocketException or ObjectDisposedException or IOException;
 
-    /// <summary>A poller that can watch this socket; null if only the base library can.</summary>
+    /// <summary>A shared epoll thread that can watch this socket; null if the socket must use .NET's asynchronous receives.</summary>
     public virtual Poller? NextPoller() => null;
 
-    /// <summary>Completes when the socket has bytes or has ended. It must not be disposed before.</summary>
+    /// <summary>Completes when the socket has bytes or has ended. The socket must not be disposed until then.</summary>
     /// <exception cref="SocketException">The connection broke.</exception>
     public Task WhenReadableAsync()
     {
@@ -54,13 +54,15 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     /// <summary>Receives bytes.</summary>
     /// <param name="room">Filled first; not empty.</param>
     /// <param name="behind">Filled when the first buffer is full. May be empty.</param>
-    /// <returns>The number of received bytes; 0 at the end of the stream; -1 if there are none, unless it <see cref="Waits"/>.</returns>
+    /// <returns>
+    /// The number of received bytes; 0 at the end of the stream; -1 if no bytes are ready and <see cref="Waits"/> is false.
+    /// </returns>
     /// <exception cref="SocketException">The connection broke.</exception>
     /// <exception cref="ObjectDisposedException">This side closed the socket.</exception>
     public abstract int Receive(Span<byte> room, Span<byte> behind);
 
     /// <summary>Sends as many bytes as fit, without waiting. <see cref="TryFlush"/> must have succeeded before.</summary>
-    /// <returns>The number of bytes that the caller need not keep; -1 if the socket is full.</returns>
+    /// <returns>The number of bytes that were sent or copied for sending; -1 if the socket is full.</returns>
     /// <exception cref="SocketException">The connection broke.</exception>
     /// <exception cref="ObjectDisposedException">This side closed the socket.</exception>
     public abstract int Send(List<ArraySegment<byte>> buffers);
@@ -80,7 +82,7 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     /// <returns>False if the connection has ended before.</returns>
     public virtual bool TryShutDown() => TryShutDown(SocketShutdown.Both);
 
-    /// <summary>Closes the socket. No other method must run.</summary>
+    /// <summary>Closes the socket. No other method may be running.</summary>
     public virtual void Dispose() => socket.Dispose();
 
     protected bool TryShutDown(SocketShutdown directions)

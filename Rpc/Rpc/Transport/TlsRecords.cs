@@ -17,7 +17,7 @@ internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAcc
     private ArraySegment<byte> _unread;
     private ManualResetValueTaskSourceCore<int> _read;
 
-    // The memory of the read that waits. Invariant: null while there are unread bytes.
+    // The destination buffer of the pending read. Invariant: null while there are unread bytes.
     private Memory<byte>? _wanted;
     private bool _hasEnded;
 
@@ -29,7 +29,7 @@ internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAcc
 
     private bool IsReadable => _unread.Count > 0 || _hasEnded;
 
-    /// <summary>Receives once. The read that waits continues on this thread.</summary>
+    /// <summary>Receives from the socket once. If a read is pending, it completes on this thread.</summary>
     public void Receive()
     {
         Invariant.Check(!IsReadable);

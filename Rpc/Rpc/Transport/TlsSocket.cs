@@ -19,8 +19,8 @@ internal sealed class TlsSocket : StreamSocket
 
     /// <param name="socket">Connected; owned.</param>
     /// <param name="wrap">
-    /// Makes the TLS stream over the encrypted one. After the handshake, a read of no bytes must wait for decrypted bytes and continue on
-    /// the thread that brings them, and only a write may send.
+    /// Makes the TLS stream over the encrypted one. After the handshake, a read of no bytes must wait for decrypted bytes and complete on
+    /// the thread that received them. That stream may send only during a write.
     /// </param>
     public TlsSocket(StreamSocket socket, Func<Stream, Stream> wrap)
         : base(socket.Socket, socket.Threads)
@@ -71,7 +71,7 @@ internal sealed class TlsSocket : StreamSocket
         }
     }
 
-    /// <summary>Encrypts bytes, and sends as many of them as fit. Keeps the others.</summary>
+    /// <summary>Encrypts bytes, and sends as many of them as fit. Buffers the rest until <c>TryFlush</c>.</summary>
     /// <inheritdoc/>
     public override int Send(List<ArraySegment<byte>> buffers)
     {

@@ -11,7 +11,7 @@ namespace Wetware.Rpc.Transport;
 /// <param name="socket">Borrowed.</param>
 internal sealed class WebSocketOutput(WebSocket socket) : SequentialStream(FileAccess.Write)
 {
-    // The bytes that the current frame still lacks. A write never ends inside a segment table.
+    // The number of bytes of the current frame that have not been written yet. A write never ends inside a segment table.
     private long _missing;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]

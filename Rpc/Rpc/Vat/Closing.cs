@@ -8,7 +8,9 @@ namespace Wetware.Rpc.Vat;
 /// </summary>
 internal static class Closing
 {
-    /// <summary>Empties the tables.</summary>
+    /// <summary>
+    /// Empties the connection's tables, and adds the resulting failures and releases to <c>effects</c>, to be run outside the lock.
+    /// </summary>
     public static void Collect(Tables tables, RpcException error, List<Effect> effects)
     {
         Questions(tables, error, effects);
@@ -85,7 +87,7 @@ internal static class Closing
 
     private static void Break(RemoteHook hook, RpcException error, List<Effect> effects)
     {
-        // A hook without references needs no resolution, because it cannot be called.
+        // Skip a capability whose last reference is gone: nothing can call it, so it need not be marked as broken.
         if (hook.TryAddReference())
         {
             if (hook.Resolution is null)

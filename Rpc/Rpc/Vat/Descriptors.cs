@@ -4,7 +4,10 @@ using Wetware.Rpc.Hooks;
 
 namespace Wetware.Rpc.Vat;
 
-/// <summary>Converts capabilities between hooks and CapDescriptors, and counts their references in both tables.</summary>
+/// <summary>
+/// Converts capabilities between hooks (the in-process targets of references) and the CapDescriptors of rpc.capnp. Counts their references
+/// in the export table (capabilities sent to the peer) and the import table (those received from it).
+/// </summary>
 internal sealed class Descriptors(Tables tables)
 {
     /// <summary>Writes the capability table of an outgoing message.</summary>
@@ -91,8 +94,8 @@ internal sealed class Descriptors(Tables tables)
             case Wire.ReceiverAnswer:
                 return ByHere(FindPromised(descriptor.GetPointer(0).GetStruct(), out _));
             case Wire.ThirdPartyHosted:
-                // Level 3 is not supported. The vine is a capability of the sender that forwards calls, which is the protocol's
-                // fallback.
+                // Three-party handoff (protocol level 3) is not supported. Use the protocol's fallback, the "vine": a capability of the
+                // sender that forwards calls to the third party.
                 return Import(descriptor.GetPointer(0).GetStruct().GetUInt32(Wire.VineId), isPromise: false);
             default:
                 return new BrokenHook(new RpcException(RpcErrorType.Unimplemented, $"a capability descriptor of unknown kind {tag}"));
@@ -149,7 +152,8 @@ internal sealed class Descriptors(Tables tables)
     }
 
     // An export that the peer sends back may itself be an import from that peer. It must not be returned as a plain import: calls that the
-    // peer sends to it pass through this process, so call order needs an embargo, which a plain import would skip.
+    // peer sends to it pass through this process, so keeping call order needs an embargo (new calls wait for the earlier ones), which a
+    // plain import would skip.
     private ClientHook ByHere(ClientHook hook)
     {
         if (hook is not ImportHook import || !ReferenceEquals(import.Link, tables.Link))

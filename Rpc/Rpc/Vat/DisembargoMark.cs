@@ -2,11 +2,14 @@ using Wetware.Rpc.Hooks;
 
 namespace Wetware.Rpc.Vat;
 
-/// <summary>A disembargo from the peer. It travels behind the calls that the peer sent before it.</summary>
+/// <summary>
+/// A Disembargo message from the peer. It follows the route of the calls that the peer sent before it, and is then echoed, which tells the
+/// peer that those calls were delivered.
+/// </summary>
 /// <param name="link">Where the answer goes.</param>
 /// <param name="embargoId">The peer's id.</param>
 /// <param name="first">
-/// The first hook on its route. Borrowed until it has arrived, which happens before the code that started it releases the hook.
+/// The first hook (call target) on the route. Borrowed: the marker arrives before the code that started it releases this hook.
 /// </param>
 internal sealed class DisembargoMark(IVatLink link, uint embargoId, ClientHook first) : IOrderMark
 {

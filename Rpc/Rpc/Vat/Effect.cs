@@ -1,6 +1,6 @@
 namespace Wetware.Rpc.Vat;
 
-/// <summary>An action that must run under no lock.</summary>
+/// <summary>An action that is collected under the connection's lock, and that must run after the lock is released.</summary>
 /// <param name="Kind">The kind of action.</param>
 /// <param name="Subject">The object of the action.</param>
 /// <param name="Argument">A further argument.</param>

@@ -1,6 +1,9 @@
 namespace Wetware.Rpc.Vat;
 
-/// <summary>The actions that the tables ask for, to be run under no lock.</summary>
+/// <summary>
+/// The actions that the protocol collects under the connection's lock, and that run after the lock is released. A hook is the target of a
+/// capability reference.
+/// </summary>
 internal enum EffectKind
 {
     /// <summary>Deliver a call to its target.</summary>
@@ -33,10 +36,10 @@ internal enum EffectKind
     /// <summary>Release a call of the peer that the table has removed.</summary>
     Forget,
 
-    /// <summary>Forward the promises that were pipelined on a call to its question.</summary>
+    /// <summary>Forward the waiting calls to capabilities in a call's future results, if the source of those results is known.</summary>
     Forward,
 
-    /// <summary>Notify the listeners of a promised import.</summary>
+    /// <summary>Notify the listeners of a remote promise that it has been resolved.</summary>
     Announce,
 
     /// <summary>Give a caller the results of a tail call that the peer made.</summary>

@@ -1,6 +1,9 @@
 namespace Wetware.Rpc.Vat;
 
-/// <summary>Reusable effect lists, a few per thread: an effect may need another list while the first is still in use.</summary>
+/// <summary>
+/// Reusable lists of effects (actions that run outside the connection's lock). Each thread keeps a few, because an effect may need another
+/// list while the first is still in use.
+/// </summary>
 internal static class EffectLists
 {
     /// <summary>

@@ -5,7 +5,7 @@ namespace Wetware.Rpc.Vat;
 /// <summary>Waits until an exported promise is resolved, and notifies the peer.</summary>
 internal sealed class ExportListener(IVatLink link, uint exportId, Export export) : ISettleListener
 {
-    /// <summary>The export at the time when the listener was added. The id may belong to another one now.</summary>
+    /// <summary>The export at the time when the listener was added. Its id may have been reused for another export since.</summary>
     public Export Export => export;
 
     /// <summary>Its id.</summary>

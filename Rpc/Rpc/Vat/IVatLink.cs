@@ -30,9 +30,9 @@ internal interface IVatLink : ILink
     void ExportSettled(ExportListener listener, ClientHook promise);
 
     /// <summary>
-    /// Called when every call that the peer sent before its disembargo has been delivered. Must not be called under a lock.
+    /// Called when every call that the peer sent before its Disembargo message has been delivered. Must not be called under a lock.
     /// </summary>
     /// <param name="embargoId">The peer's id.</param>
-    /// <param name="pointsBack">The target that the peer knows for its promise; null if it does not belong to the peer.</param>
+    /// <param name="pointsBack">The peer's own capability that the promise resolved to; null if the promise did not resolve to one.</param>
     void Disembargoed(uint embargoId, RemoteHook? pointsBack);
 }

@@ -49,7 +49,7 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
                 case Wire.Abort:
                     throw new PeerAbortException(Wire.ReadException(body));
                 default:
-                    // Levels 3 and 4, and extensions of later versions: the protocol requires that the message is sent back.
+                    // Protocol levels 3 and 4, and extensions of later versions: the protocol requires that the message is sent back.
                     SendBack(message);
                     break;
             }
@@ -194,7 +194,7 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
         switch (body.GetUInt16(Wire.MessageTag))
         {
             case Wire.Resolve:
-                // The peer supports only level 0, so it does not hold the capability that the resolution offered.
+                // The peer does not implement Resolve (protocol level 0), so release the capability that the Resolve offered to it.
                 var resolve = body.GetPointer(0).GetStruct();
                 if (resolve.GetUInt16(Wire.ResolveTag) == Wire.ResolveCap)
                 {

@@ -4,7 +4,9 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// Creates the messages of this side: calls, returns, finishes, releases and resolutions. Runs under the connection's lock.
+/// Creates the messages of this side: calls, returns, finishes, releases and resolutions. Runs under the connection's lock. A question is a
+/// call of this side, and an answer is a call of the peer. An export is a capability that was sent to the peer, and an import is one that
+/// was received.
 /// </summary>
 internal sealed class Outbound(Tables tables, Descriptors descriptors)
 {
@@ -88,7 +90,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         tables.SendQueue.Add(RpcMessage.NewTakeFromOther(call.AnswerId, questionId));
     }
 
-    /// <summary>Answers a call that the peer finished before it was answered.</summary>
+    /// <summary>Answers a call that the peer canceled by sending Finish before the results.</summary>
     public void ReturnCanceled(IncomingCall call)
     {
         Invariant.Check(!call.IsReturned && !call.IsForgotten);
@@ -109,7 +111,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         effects.Add(new Effect(EffectKind.Forget, call));
     }
 
-    /// <summary>Sends Finish for a question, unless it has been sent. Frees the question if the peer has returned.</summary>
+    /// <summary>Sends Finish for a question, unless it has been sent. Frees the question if the peer's Return has arrived.</summary>
     public void Finish(uint id, Question question, bool releaseResultCaps, bool isReturned)
     {
         if (!question.IsFinished)
@@ -217,8 +219,8 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
             end = target;
         }
 
-        // No embargo is needed if the peer named the target as its own capability: old and new calls then take the same route. A capability
-        // that it named as ours first passes through this process, even if its calls return to the peer.
+        // No embargo is needed if the peer named the target as its own capability: old and new calls then take the same route. If the peer
+        // named a capability of this side, calls pass through this process even when they end at the peer, so they need one.
         var staysThere = !leadsHere && target is ImportHook own && ReferenceEquals(own.Link, tables.Link);
         if (staysThere && hook.HasBeenCalled)
         {

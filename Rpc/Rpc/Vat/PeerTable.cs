@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// A table whose ids the peer assigns: answers and imports. Low ids are looked up by index, high ones by hash, so a peer that starts with a
-/// high id costs no extra memory.
+/// A table whose ids the peer assigns: the peer's calls (answers), or the capabilities that it sent (imports). Low ids are looked up by
+/// index, high ones by hash, so a peer that starts with a high id costs no extra memory.
 /// </summary>
 internal sealed class PeerTable<T>
     where T : class

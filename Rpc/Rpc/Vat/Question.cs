@@ -2,7 +2,9 @@ using Wetware.Rpc.Hooks;
 
 namespace Wetware.Rpc.Vat;
 
-/// <summary>A call of this side that the peer has not returned, or whose results another call will still take.</summary>
+/// <summary>
+/// A call that this side has sent. The entry lasts until the peer's Return arrives, or longer if a tail call still needs it.
+/// </summary>
 internal sealed class Question
 {
     /// <summary>The call; null once it was canceled.</summary>
@@ -11,7 +13,7 @@ internal sealed class Question
     /// <summary>The expected version of the pooled call object.</summary>
     public uint CallVersion { get; set; }
 
-    /// <summary>References to capabilities in the results. Invariant: the question is not finished while there are any.</summary>
+    /// <summary>References to capabilities in the results. Invariant: Finish is not sent while there are any.</summary>
     public List<PipelineHook> Pipelines { get; } = [];
 
     /// <summary>The exports in the parameters, one entry per reference.</summary>

@@ -2,8 +2,8 @@ using Wetware.Rpc.Hooks;
 
 namespace Wetware.Rpc.Vat;
 
-/// <summary>A question of this side that receives the results of a call from the peer.</summary>
+/// <summary>A question (a call that this side sent) whose results come from a tail call that the peer made back to this side.</summary>
 /// <param name="QuestionId">Its id.</param>
 /// <param name="Question">Its entry.</param>
-/// <param name="Generation">The expected generation of the entry.</param>
+/// <param name="Generation">The entry's use count at the time, which shows whether the pooled entry has been reused since.</param>
 internal sealed record QuestionTaker(uint QuestionId, Question Question, uint Generation) : Taker;

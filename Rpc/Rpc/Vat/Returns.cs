@@ -4,7 +4,8 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// Ends questions to the peer: by its Return, or with the results of a call that it made here. Runs under the connection's lock.
+/// Ends questions, which are the calls that this side has sent. The results come from the peer's Return, or from a tail call that the peer
+/// made back to this side. Runs under the connection's lock.
 /// </summary>
 internal sealed class Returns(Tables tables, Descriptors descriptors, Outbound outbound)
 {
@@ -65,7 +66,8 @@ internal sealed class Returns(Tables tables, Descriptors descriptors, Outbound o
                     throw new ProtocolException($"the results of question {id} were sent elsewhere without a request");
                 }
 
-                // The peer still resolves pipelined calls through this question. So it stays open until the call that it answers has ended.
+                // The peer still resolves pipelined calls through this question. So the question stays open until the peer's call, which
+                // this tail call answers, has ended.
                 question.IsReturned = true;
                 question.Call?.IsAnsweredElsewhere = true;
                 return false;
@@ -133,8 +135,9 @@ internal sealed class Returns(Tables tables, Descriptors descriptors, Outbound o
         }
     }
 
-    // Replaces a capability in the results by its embargo's promise. The results may be passed on to a caller whose call was forwarded and
-    // that has made pipelined calls. That caller sees a single reference, so calls through the results must not bypass the embargo.
+    // Replaces a capability in the results by the promise of its embargo, in which new calls wait until earlier ones have arrived. The
+    // results may be passed on to a caller whose call was forwarded and that has made pipelined calls. That caller sees a single reference,
+    // so calls through the results must not bypass the embargo.
     private static RpcMessage Gated(RpcMessage results, PipelinePath path, PromiseHook gate, List<Effect> effects)
     {
         if (results.IsBuilder)

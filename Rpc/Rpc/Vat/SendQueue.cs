@@ -25,7 +25,7 @@ internal sealed class SendQueue
 
     /// <summary>Appends a message.</summary>
     /// <param name="message">The message. The queue takes over one reference.</param>
-    /// <param name="canWait">Whether it can wait for the next message that cannot.</param>
+    /// <param name="canWait">Whether the message may be delayed until an urgent message is sent.</param>
     public void Add(FramedMessage message, bool canWait = false)
     {
         _filling.Add(message);
@@ -51,7 +51,7 @@ internal sealed class SendQueue
         return taken;
     }
 
-    /// <summary>Reports that messages that took this memory were written. Needs no lock.</summary>
+    /// <summary>Subtracts the memory of messages that have been written. Needs no lock.</summary>
     public void Written(long bytes)
     {
         var left = Interlocked.Add(ref _bytes, -bytes);

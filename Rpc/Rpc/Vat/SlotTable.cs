@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// A table whose ids this side assigns: questions, exports, embargoes. The id freed last is reused first, so ids stay small and the peer's
-/// table stays dense. Invariant: an id is either free or in use, never both.
+/// A table whose ids this side assigns: its calls (questions), the capabilities that it sent (exports), or embargoes. The id freed last is
+/// reused first, so ids stay small and the peer's table stays dense. Invariant: an id is either free or in use, never both.
 /// </summary>
 internal sealed class SlotTable<T>
     where T : class

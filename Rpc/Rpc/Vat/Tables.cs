@@ -10,7 +10,7 @@ internal sealed class Tables(IVatLink link)
 {
     private long _heldResultBytes;
 
-    /// <summary>The connection that the hooks belong to.</summary>
+    /// <summary>The connection that owns these tables.</summary>
     public IVatLink Link => link;
 
     /// <summary>Calls of this side.</summary>
@@ -46,10 +46,15 @@ internal sealed class Tables(IVatLink link)
     /// <summary>Capabilities that the peer sent.</summary>
     public PeerTable<ImportHook> Imports { get; } = new();
 
-    /// <summary>Calls held back until a disembargo returns.</summary>
+    /// <summary>
+    /// Promises whose calls are held back until the peer echoes a Disembargo message, so that they cannot overtake earlier calls.
+    /// </summary>
     public SlotTable<Embargo> Embargoes { get; } = new();
 
-    /// <summary>Answers without capabilities that were removed before Finish. A late pipelined call may still refer to them.</summary>
+    /// <summary>
+    /// The ids of answers that were removed without waiting for the peer's Finish, because their results had no capabilities. A late
+    /// pipelined call may still refer to them.
+    /// </summary>
     public HashSet<uint> EarlyDropped { get; } = [];
 
     /// <summary>Questions for reuse.</summary>
