@@ -1,6 +1,9 @@
 namespace Wetware.Raft;
 
-/// <summary>How a group passes from one configuration to the next.</summary>
+/// <summary>
+/// How a Raft group passes from one set of members to the next. In a joint configuration, decisions need a majority of both the old and the
+/// new voters.
+/// </summary>
 public enum ConfChangeTransition : byte
 {
     /// <summary>

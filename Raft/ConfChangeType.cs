@@ -15,6 +15,6 @@ public enum ConfChangeType : byte
     /// <summary>Adds a learner, or demotes a voter.</summary>
     AddLearnerNode = 3,
 
-    /// <summary>Adds a voter that stores no payloads and never leads. Not part of etcd/raft.</summary>
+    /// <summary>Adds a witness: a voter that stores no payloads and never leads. Not part of etcd/raft.</summary>
     AddWitnessNode = 4,
 }

@@ -4,7 +4,7 @@ namespace Wetware.Raft;
 
 /// <summary>
 /// A set of changes that take effect together. They use a joint configuration if the transition or their number requires one (Ongaro 2014,
-/// section 4.3). Without changes, it leaves the joint configuration.
+/// section 4.3). An empty set with the automatic transition ends the current joint configuration.
 /// </summary>
 /// <param name="Transition">Whether and how a joint configuration is used.</param>
 /// <param name="Changes">The changes, made in this order.</param>
@@ -17,7 +17,9 @@ public sealed record ConfChangeV2(ConfChangeTransition Transition, ImmutableArra
     /// <summary>Whether the change leaves a joint configuration.</summary>
     public bool LeavesJoint => Transition == ConfChangeTransition.Auto && Changes.IsEmpty;
 
-    /// <summary>Whether the change enters a joint configuration, and whether the leader leaves that one automatically.</summary>
+    /// <summary>
+    /// Whether the change enters a joint configuration, and whether the leader later leaves that configuration automatically.
+    /// </summary>
     public bool EntersJoint(out bool autoLeave)
     {
         autoLeave = Transition != ConfChangeTransition.JointExplicit;

@@ -12,10 +12,10 @@ public sealed class ConfState
     /// <summary>The configuration without members.</summary>
     public static ConfState Empty { get; } = new();
 
-    /// <summary>The voters, or those of the incoming half of a joint configuration; ascending.</summary>
+    /// <summary>The voters in ascending order. In a joint configuration, the new voters.</summary>
     public ImmutableArray<NodeId> Voters { get; init; } = [];
 
-    /// <summary>The voters of the outgoing half of a joint configuration; ascending, empty when not joint.</summary>
+    /// <summary>The old voters of a joint configuration, in ascending order; empty if the configuration is not joint.</summary>
     public ImmutableArray<NodeId> VotersOutgoing { get; init; } = [];
 
     /// <summary>Members that receive entries but do not vote; ascending.</summary>

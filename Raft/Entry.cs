@@ -4,8 +4,9 @@ using Wetware.Core;
 namespace Wetware.Raft;
 
 /// <summary>
-/// An entry of the replicated log. The core passes payloads on by reference: it neither copies nor changes them. The caller must not change
-/// the bytes as long as the log may contain the entry. Memory that the garbage collector owns satisfies that.
+/// An entry of the replicated log. The consensus code passes payloads on by reference: it neither copies nor changes them. The caller must
+/// not change the bytes as long as the log may contain the entry. An ordinary array that is never reused satisfies that; a pooled one does
+/// not.
 /// </summary>
 /// <param name="Term">The term of the leader that created the entry; zero in a proposal.</param>
 /// <param name="Index">The index in the log; zero in a proposal.</param>

@@ -61,7 +61,7 @@ public sealed class EntryBuffer
         Count += entries.Length;
     }
 
-    /// <summary>Releases the payloads of commands from <paramref name="start"/> on.</summary>
+    /// <summary>Removes the payloads of normal entries, but not of configuration changes, from <paramref name="start"/> on.</summary>
     internal void DropCommands(int start)
     {
         foreach (ref var entry in _items.AsSpan(start, Count - start))
@@ -87,7 +87,7 @@ public sealed class EntryBuffer
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Grow(int more)
     {
-        // The old array stays valid for the holders of its ranges.
+        // Copy to a new array, so that memory returned by Range still shows the old one unchanged.
         var grown = new Entry[Math.Max(Math.Max(16, Count + more), (int)Math.Min(2L * _items.Length, Array.MaxLength))];
         _items.AsSpan(0, Count).CopyTo(grown);
         _items = grown;

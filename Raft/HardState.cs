@@ -12,8 +12,8 @@ namespace Wetware.Raft;
 public readonly record struct HardState(Term Term, NodeId Vote, LogIndex Commit)
 {
     /// <summary>
-    /// The last entry that the member has acknowledged and lost, according to a leader; zero if it has all. Until the entries are restored,
-    /// the member must remember this, because its vote could elect a leader without them.
+    /// The last entry that the member has acknowledged and lost, according to a leader; zero if none is lost. Until the entries are
+    /// restored, the member must remember this, because its vote could elect a leader without them.
     /// </summary>
     public LogIndex LostUpTo { get; init; }
 

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Raft;
 
 /// <summary>
-/// The part of a group's stored log that the core reads. The core never writes: the host persists the content of each <see cref="Ready"/>,
-/// and everything that it has acknowledged must be visible here. Called only on the thread that drives the node. It must not wait for
-/// anything except local memory or disk.
+/// Read access to one Raft group's stored log. The consensus core never writes: the host (the code that drives the node) persists the
+/// content of each <see cref="Ready"/>. Everything that the host has reported as persisted must be visible here. Called only on the thread
+/// that drives the node. It must not wait for anything except local memory or disk.
 /// </summary>
 public interface IRaftStorage
 {

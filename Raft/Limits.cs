@@ -5,12 +5,13 @@ public static class Limits
 {
     /// <summary>
     /// The maximum number of single changes in one configuration change. A longer one is invalid. Replacing all members of a group takes
-    /// twice as many as it has members.
+    /// two changes for each member.
     /// </summary>
     public const int ConfChangePartsMax = 64;
 
     /// <summary>
-    /// The maximum number of members of a group, in all roles. A larger configuration is rejected. It bounds the use of the stack.
+    /// The maximum number of members of a group, in all roles. A larger configuration is rejected. The limit bounds the arrays that quorum
+    /// calculations allocate on the stack.
     /// </summary>
     public const int MembersMax = 64;
 
@@ -35,8 +36,8 @@ public static class Limits
     public const ulong UncommittedBytesDefault = 64 * MessageBytesDefault;
 
     /// <summary>
-    /// The maximum number of terms that an election skips if a voter's disk may be an older copy. The skip is random, so the new term is
-    /// very unlikely to be one that already had a leader.
+    /// The maximum number of terms that an election jumps ahead if a voter's disk may be an older copy, without its latest votes. The skip
+    /// is random, so the new term is very unlikely to be one that already had a leader.
     /// </summary>
     public const ulong TermsSkippedMax = 1_000_000;
 

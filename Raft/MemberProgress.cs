@@ -11,7 +11,7 @@ namespace Wetware.Raft;
 /// <param name="RecentActive">Whether it has been active since the last quorum check.</param>
 /// <param name="IsPaused">Whether sending to it is paused.</param>
 /// <param name="NeedsSnapshot">Whether it needs a snapshot.</param>
-/// <param name="RepairsUpTo">The last index of the acknowledged entries that it has lost; zero if it has them all.</param>
+/// <param name="RepairsUpTo">The last index of the acknowledged entries that it has lost; zero if it has lost none.</param>
 public readonly record struct MemberProgress(
     NodeId Node,
     LogIndex Match,

@@ -13,7 +13,7 @@ public sealed class MemoryStorage : IRaftStorage
     private int _head;
     private int _count;
 
-    // Invariant: the index and term of the entry before the first one in the ring.
+    // The index and term of the entry before the first one in the ring.
     private LogIndex _offset;
     private Term _offsetTerm;
     private Snapshot? _snapshot;

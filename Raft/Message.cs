@@ -3,9 +3,10 @@ using Wetware.Core;
 namespace Wetware.Raft;
 
 /// <summary>
-/// A message between members, or from a member to its own storage. <see cref="Type"/> determines which fields are used. The <see
-/// cref="Entries"/> of a message in a <see cref="Ready"/> belong to that Ready, and are valid until it is filled again. A message passed to
-/// Step is read only during the call, except that its payload bytes and snapshot are kept by reference.
+/// A message between members, or from a member to its own storage. <see cref="Type"/> determines which fields are used. The
+/// <see cref="Entries"/> of a message in a <see cref="Ready"/> belong to that Ready, and are valid until it is filled again. A message
+/// passed to Step is read only during the call, except that its payload bytes and snapshot are kept by reference. The host is the code that
+/// drives the consensus core.
 /// </summary>
 public struct Message
 {
@@ -52,8 +53,8 @@ public struct Message
     public LogIndex RejectHint { get; set; }
 
     /// <summary>
-    /// A number whose meaning depends on the type: the read counter of heartbeats (zero: none), the requester's number of a read index, or
-    /// one of the constants below.
+    /// A number whose meaning depends on the type: the round number of a heartbeat, which confirms reads (zero: none), the requester's id
+    /// for a read index request, or one of the constants below.
     /// </summary>
     public ulong Context { get; set; }
 
@@ -77,8 +78,8 @@ public struct Message
     }
 
     /// <summary>
-    /// In a forwarded MsgReadIndex: the term in which the follower asked; zero if the request does not confirm the leader. It is stored in
-    /// <see cref="Index"/>, because a forwarded message has no <see cref="Term"/>.
+    /// In a forwarded MsgReadIndex: the term in which the follower asked; zero if the request must not count as that follower's
+    /// confirmation of the leader. It is stored in <see cref="Index"/>, because a forwarded message has no <see cref="Term"/>.
     /// </summary>
     internal Term AskedIn
     {
@@ -96,7 +97,7 @@ public struct Message
 
     /// <summary>
     /// A bit in the <see cref="Context"/> of a MsgHeartbeat with which a leader puts an idle group to sleep. The other bits contain the
-    /// last round that it has started.
+    /// number of the leader's last heartbeat round.
     /// </summary>
     public const ulong Quiesce = 1UL << 63;
 
@@ -110,10 +111,14 @@ public struct Message
     public const ulong NoAnswer = 4;
 
     /// <summary>
-    /// <see cref="Context"/> of a MsgVote that the leader requested. Members answer it even if they still hear from the leader.
+    /// <see cref="Context"/> of a MsgVote in a campaign that the leader requested, to transfer its leadership. Members answer it even if
+    /// they still hear from the leader.
     /// </summary>
     public const ulong CampaignTransfer = 1;
 
-    /// <summary><see cref="Context"/> of a granted pre-vote from a member that may have forgotten votes in later terms.</summary>
+    /// <summary>
+    /// <see cref="Context"/> of a granted pre-vote from a member that may have forgotten votes in later terms. The candidate then jumps
+    /// ahead by a random number of terms.
+    /// </summary>
     public const ulong SkipTerms = 8;
 }

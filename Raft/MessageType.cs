@@ -1,7 +1,8 @@
 namespace Wetware.Raft;
 
 /// <summary>
-/// The kinds of <see cref="Message"/>. Names and numbers are those of etcd/raft 3.6, so that transcripts of both can be compared.
+/// The kinds of <see cref="Message"/>. Names and numbers are those of etcd/raft 3.6, so that transcripts of both can be compared. "Local"
+/// messages never cross the network.
 /// </summary>
 public enum MessageType : byte
 {
@@ -29,10 +30,10 @@ public enum MessageType : byte
     /// <summary>Leader to follower: install this snapshot.</summary>
     MsgSnap = 7,
 
-    /// <summary>Leader to follower: a heartbeat with the read counter.</summary>
+    /// <summary>Leader to follower: a heartbeat, with a round number that confirms reads.</summary>
     MsgHeartbeat = 8,
 
-    /// <summary>Follower to leader: echoes the read counter.</summary>
+    /// <summary>Follower to leader: echoes the heartbeat's round number.</summary>
     MsgHeartbeatResp = 9,
 
     /// <summary>Local: a message to From was lost.</summary>

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Raft;
 
-/// <summary>The configuration of a node. Times are in ticks, whose length the host chooses.</summary>
+/// <summary>The configuration of a node. Times are in ticks, whose length the host (the code that drives the node) chooses.</summary>
 public sealed record RaftConfig
 {
     /// <summary>The id of this member. Neither zero nor one of <see cref="LocalNodes"/>.</summary>
@@ -38,7 +38,8 @@ public sealed record RaftConfig
     public bool QuietCommits { get; init; }
 
     /// <summary>
-    /// Whether a follower's request for a read index also confirms the leader. If the two are a quorum, the read needs no heartbeats.
+    /// Whether a follower's request for a read index also counts as its confirmation that the leader still leads. If that follower and the
+    /// leader are a quorum, the read needs no heartbeats.
     /// </summary>
     public bool ReadsConfirmLeader { get; init; }
 
@@ -53,7 +54,9 @@ public sealed record RaftConfig
     /// <summary>The maximum size of the entries in one message, in bytes. With 0, each message has one entry.</summary>
     public ulong MessageBytesMax { get; init; } = Limits.MessageBytesDefault;
 
-    /// <summary>The maximum size of the entries that are handed out and not applied yet. 0 means <see cref="MessageBytesMax"/>.</summary>
+    /// <summary>
+    /// The maximum size of the entries that were given to the host to apply and are not applied yet. 0 means <see cref="MessageBytesMax"/>.
+    /// </summary>
     public ulong ApplyingBytesMax { get; init; }
 
     /// <summary>Payload bytes of uncommitted entries above which a leader drops proposals. 0 means no limit.</summary>
@@ -108,8 +111,9 @@ public sealed record RaftConfig
     public LogIndex LostUpTo { get; init; }
 
     /// <summary>
-    /// An upper bound for the terms of the entries up to <see cref="LostUpTo"/>; zero if it is unknown. With it, the node does vote for a
-    /// log that is at least as up to date as its own can have been. So one undamaged member can lead, and repair a damaged majority.
+    /// An upper bound for the terms of the entries up to <see cref="LostUpTo"/>; zero if it is unknown. If it is known, the node may still
+    /// vote for a candidate whose log is at least as up to date as this node's log can have been before the loss. So one undamaged member
+    /// can lead, and repair a damaged majority.
     /// </summary>
     public Term LostTermMax { get; init; }
 
@@ -120,8 +124,9 @@ public sealed record RaftConfig
     public bool AsksAfterRestart { get; init; }
 
     /// <summary>
-    /// Whether an election skips a random number of terms if a restarted member votes without an answer from every voter. Its disk may be
-    /// an older copy, and the next term may have had a leader already. Requires <see cref="AsksAfterRestart"/> and <see cref="PreVote"/>.
+    /// Whether an election skips a random number of terms if a restarted member votes without an answer from every voter. That member's
+    /// disk may be an older copy, and the next term may have had a leader already. Requires <see cref="AsksAfterRestart"/> and
+    /// <see cref="PreVote"/>.
     /// </summary>
     public bool SkipsTerms { get; init; }
 

@@ -7,7 +7,7 @@ namespace Wetware.Raft;
 /// One member of one Raft group as a state machine. It takes ticks, messages and requests, and returns a <see cref="Raft.Ready"/> with the
 /// data to persist, send and apply. It never waits, reads a clock or does I/O. Not safe for concurrent use. Names and behaviour are those
 /// of etcd/raft's RawNode, unless a member's documentation says otherwise. Once its buffers have grown to the size of the load, it does not
-/// allocate.
+/// allocate. The host is the code that drives this node and does the I/O.
 /// </summary>
 public sealed class RawNode
 {
@@ -101,9 +101,9 @@ public sealed class RawNode
     }
 
     /// <summary>
-    /// Founds the group: a node with an empty log continues from a snapshot of its own, as if a leader had sent it.
+    /// Bootstraps the group: a node with an empty log continues from a snapshot of its own, as if a leader had sent it.
     /// </summary>
-    /// <returns>False if the node has a log or a leader, or if the snapshot does not contain it.</returns>
+    /// <returns>False if the node has a log or a leader, or if the snapshot's configuration does not contain the node.</returns>
     public bool TryFound(Snapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
@@ -118,8 +118,9 @@ public sealed class RawNode
     }
 
     /// <summary>
-    /// Allows this node to elect itself if it is the only voter (see <see cref="RaftConfig.WaitsAlone"/>). Its next term is a random one:
-    /// if the disk is an older copy after all, the entries of this node must not look like those of the same term elsewhere.
+    /// Allows this node to elect itself if it is the only voter (see <see cref="RaftConfig.WaitsAlone"/>). The node jumps ahead by a random
+    /// number of terms. So even if its disk is an older copy, its new entries are unlikely to have the same term as different entries on
+    /// other nodes.
     /// </summary>
     public void LeadAlone()
     {
@@ -143,8 +144,8 @@ public sealed class RawNode
     public void Wake() => Quiescence.Wake(Core);
 
     /// <summary>
-    /// Tells a member without a leader that another one has committed an entry. If its log has that entry, it has all earlier ones too
-    /// (the Log Matching Property), and commits them.
+    /// Tells this member, while it has no leader, that another member has committed an entry. If this member's log has that entry, it has
+    /// all earlier ones too (the Log Matching Property), and commits them.
     /// </summary>
     /// <returns>Whether the commit index has advanced.</returns>
     public bool LearnCommitted(LogIndex index, Term term)
@@ -154,7 +155,7 @@ public sealed class RawNode
             return false;
         }
 
-        // The entries may change the configuration under which a campaign counts its votes.
+        // End any campaign: the newly committed entries may change the set of voters.
         Core.BecomeFollower(Core.Term, NodeId.None);
         return true;
     }
@@ -211,7 +212,7 @@ public sealed class RawNode
     public string? ApplyConfChange(in Entry entry) =>
         ConfChangeV2.TryDecode(entry, out var change) ? ApplyConfChange(change) : "not a configuration change";
 
-    /// <summary>Handles a message from another member. No message can stop the node.</summary>
+    /// <summary>Handles a message from another member. An invalid message gives an error result, never an exception.</summary>
     public StepResult Step(in Message message)
     {
         var verdict = MessageCheck.OfRemote(message, Core);

@@ -9,9 +9,10 @@ public enum ReadMode : byte
     Safe = 0,
 
     /// <summary>
-    /// It answers at once if a quorum answered a round so recently that no other leader can have been elected (section 6.4.1). Outside this
-    /// lease, it asks a quorum. Reads can be stale if members' clocks drift apart by more than <see cref="RaftConfig.LeaseDriftTicks"/> in
-    /// an election timeout. After a pause, the host must first deliver the missed ticks to the node.
+    /// The leader answers at once if a quorum answered a heartbeat so recently that no other leader can have been elected (section 6.4.1).
+    /// Outside this lease, it asks a quorum. Reads can be stale if members' clocks drift apart by more than
+    /// <see cref="RaftConfig.LeaseDriftTicks"/> in an election timeout. After a pause, the code that drives the node must first deliver the
+    /// missed ticks to the node.
     /// </summary>
     LeaseBased = 1,
 }

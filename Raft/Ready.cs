@@ -5,19 +5,19 @@ using Wetware.Raft.Consensus;
 namespace Wetware.Raft;
 
 /// <summary>
-/// The work that a node wants done. <see cref="RawNode.Ready"/> writes it to an object that the caller owns and reuses.
-/// Its content, including the entries of its messages, is valid until the same object is filled again. So a host
-/// that persists or applies in the background needs one object for each Ready in progress.
+/// The work that a node wants done. <see cref="RawNode.Ready"/> writes it to an object that the caller owns and reuses. Its content,
+/// including the entries of its messages, is valid until the same object is filled again. So a caller that persists or applies in the
+/// background needs one object for each Ready in progress.
 /// <para>
 /// Synchronous use: persist <see cref="HardState"/>, install <see cref="Snapshot"/>, append <see cref="Entries"/> (one
 /// sync if <see cref="MustSync"/>), apply <see cref="CommittedEntries"/>, send <see cref="Messages"/>, then call
 /// <see cref="RawNode.Advance"/>.
 /// </para>
 /// <para>
-/// Asynchronous use: send <see cref="Messages"/> at once. If <see cref="NeedsAppend"/>, persist HardState, Snapshot and
-/// Entries in the order of the Readys, and once they are durable deliver each of <see cref="AfterAppend"/>: step those
-/// addressed to this node, send the others. If <see cref="NeedsApply"/>, apply CommittedEntries in the order of the
-/// Readys and then step <see cref="AfterApply"/>. Appending and applying need no order between them.
+/// Asynchronous use: send <see cref="Messages"/> at once. If <see cref="NeedsAppend"/>, persist HardState, Snapshot and Entries in the
+/// order of the Readys, and once they are durable deliver each of <see cref="AfterAppend"/>: pass those addressed to this node to its
+/// <c>StepLocal</c> method, send the others. If <see cref="NeedsApply"/>, apply CommittedEntries in the order of the Readys and then step
+/// <see cref="AfterApply"/>. Appending and applying need no order between them.
 /// </para>
 /// </summary>
 public sealed class Ready
@@ -62,7 +62,9 @@ public sealed class Ready
     /// <summary>Whether there is anything to apply.</summary>
     public bool NeedsApply => CommittedEntries.Length > 0;
 
-    /// <summary>Releases the messages and entries after all work is done, earlier than the next use would.</summary>
+    /// <summary>
+    /// Releases the messages and entries once all work is done, so that their memory is not held until this object is filled again.
+    /// </summary>
     public void ReleaseEntries() => _outbox.Clear();
 
     /// <summary>Takes all waiting work from the core, which then counts as handed out.</summary>
@@ -132,7 +134,9 @@ public sealed class Ready
         _isSynchronous = true;
     }
 
-    /// <summary>Checks a hard state before it is stored: term and commit index never decrease, and a vote stands for its term.</summary>
+    /// <summary>
+    /// Checks a hard state before it is stored: term and commit index never decrease, and a vote never changes within its term.
+    /// </summary>
     private static void CheckSuccessor(in HardState before, in HardState after)
     {
         Invariant.Check(after.Term >= before.Term && after.Commit >= before.Commit);
@@ -160,8 +164,8 @@ public sealed class Ready
     }
 
     /// <summary>
-    /// Adds the message with which the host reports to the core that this Ready is durable. It names the last entry of the whole unstable
-    /// log, and the current term. The core ignores such a report from an older term, so each term needs its own.
+    /// Adds the message with which the host reports to the core that this Ready is durable. It names the last entry that is not durable
+    /// yet, and the current term. The core ignores such a report from an older term, so each term needs its own.
     /// </summary>
     /// <remarks>
     /// Why a report from an older term is ignored:

@@ -19,8 +19,9 @@ public enum StepResult : byte
     Malformed = 4,
 
     /// <summary>
-    /// The leader's log contradicts entries that this node committed, because an older copy of a disk has voted. The node must not follow
-    /// this leader: it would count as having entries that it does not have, or lose its own.
+    /// The leader's log contradicts entries that this node committed, because a member voted after its disk was replaced by an older copy.
+    /// The node must not follow this leader: the leader would assume entries that the node does not have, or overwrite the node's committed
+    /// ones.
     /// </summary>
     Forked = 5,
 }

@@ -6,9 +6,9 @@ internal enum AppendOutcome : byte
     /// <summary>The log contains the entries.</summary>
     Appended = 0,
 
-    /// <summary>The entry before them is missing or different.</summary>
+    /// <summary>The log has no entry with the index and term that the append names as its predecessor.</summary>
     Mismatch = 1,
 
-    /// <summary>They contradict committed entries. A correct leader never sends them.</summary>
+    /// <summary>The appended entries contradict committed entries. A correct leader never sends such entries.</summary>
     Contradiction = 2,
 }

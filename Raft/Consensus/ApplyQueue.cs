@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Raft.Consensus;
 
-/// <summary>Tracks which committed entries are being applied and which have been applied, with a limit on the bytes in progress.</summary>
+/// <summary>
+/// Tracks which committed entries are being applied and which have been applied, with a limit on the bytes in progress. The host is the
+/// code that drives this Raft node and applies the entries.
+/// </summary>
 internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
 {
     private ulong _bytes;
@@ -23,7 +26,9 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
     /// <inheritdoc cref="RawNode.HoldsApply"/>
     public bool IsHeld { get; set; }
 
-    /// <summary>Whether there are entries to hand out, with or without those that are not durable.</summary>
+    /// <summary>
+    /// Whether there are committed entries to hand out. <c>allowUnstable</c> also counts entries that are not durable yet.
+    /// </summary>
     public bool HasNext(RaftLog log, bool allowUnstable) =>
         !_isPaused && !IsHeld && log.Unstable.Snapshot is null && Applying < Limit(log, allowUnstable);
 
@@ -50,8 +55,8 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
     }
 
     /// <summary>
-    /// Records that everything up to <paramref name="index"/> has been applied, and how many bytes of the handed out entries that
-    /// completes.
+    /// Records that everything up to <paramref name="index"/> has been applied, and subtracts the size of the newly applied entries from
+    /// the bytes in progress.
     /// </summary>
     public void AppliedTo(LogIndex index, ulong bytes)
     {

@@ -73,7 +73,10 @@ internal static class Configuration
         return Progress.ForNewMember(id, core.Log.LastIndex, core.Config.InflightMessagesMax, bytesMax);
     }
 
-    /// <summary>Adapts a leader to a new configuration: it steps down if it is no voter any more, or else counts the new quorum.</summary>
+    /// <summary>
+    /// Adapts a leader to a new configuration: if it is no longer a voter, it steps down when the options say so. Otherwise it recomputes
+    /// the commit index for the new quorum.
+    /// </summary>
     private static void React(RaftCore core)
     {
         if (core.Role != Role.Leader)

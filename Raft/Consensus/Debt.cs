@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Raft.Consensus;
 
 /// <summary>
-/// The entries that this node has acknowledged and then lost, as its leader reported. That happens if its disk was replaced by an older
-/// copy, or dropped confirmed writes. Until it has them again, the node does not campaign, and votes only for logs that contain them. The
-/// debt is stored in the hard state, because a restart does not bring the entries back.
+/// A debt: the entries that this node has acknowledged and then lost, as its leader reported. That happens if its disk was replaced by an
+/// older copy, or dropped confirmed writes. Until the node has the entries again, the node does not campaign, and votes only for logs that
+/// contain them. The debt is stored in the hard state, because a restart does not bring the entries back.
 /// </summary>
 /// <remarks>
 /// Example with voters 1, 2 and 3:
@@ -36,7 +36,7 @@ internal sealed class Debt
     /// </remarks>
     public bool IsHeldBy(LogIndex last, Term lastTerm) => !IsOwed || lastTerm > ClaimedIn || (lastTerm == ClaimedIn && last >= UpTo);
 
-    /// <summary>Records that the leader of a term holds an acknowledgement from this node up to an index.</summary>
+    /// <summary>Records the report of a term's leader that this node once acknowledged the entries up to an index.</summary>
     public void Claim(LogIndex index, Term term)
     {
         if (index > UpTo || term > ClaimedIn)

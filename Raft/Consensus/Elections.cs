@@ -6,7 +6,9 @@ namespace Wetware.Raft.Consensus;
 /// <summary>Standing for election, and voting.</summary>
 internal static class Elections
 {
-    /// <summary>Starts a campaign, unless this node leads, cannot lead, or may be about to apply a change of the voters.</summary>
+    /// <summary>
+    /// Starts a campaign, unless this node leads, cannot lead, or may have a committed configuration change that it has not applied yet.
+    /// </summary>
     /// <remarks>
     /// A node applies its committed configuration changes before it campaigns. The voters are 1, 2 and 3. Entries 10 and 11 add nodes 4 and
     /// 5, and node 1 has committed both but applied neither. It could win a term with node 2, as two of three, while node 3 wins the same
@@ -76,7 +78,8 @@ internal static class Elections
         switch (core.Tracker.TallyVotes())
         {
             case VoteResult.Won when core.Tracker.Find(core.Id) is not { IsLearner: false, IsWitness: false }:
-                // During the campaign, this node has learned of and applied a committed entry that takes its vote away.
+                // During the campaign, this node has learned of and applied a committed entry that removes it from the voters that may
+                // lead.
                 core.BecomeFollower(core.Term, NodeId.None);
                 break;
             case VoteResult.Won when core.Role == Role.PreCandidate:
@@ -88,7 +91,7 @@ internal static class Elections
                 // 1. Node 1 campaigns in term 5. Nodes 2 and 3 vote for it before its own disk has stored term 5.
                 // 2. It leads, sends entry 11 to node 2, and loses power.
                 // 3. It restarts in term 4, campaigns in term 5 again, and node 3 repeats its vote.
-                // 4. It appends another entry 11 in term 5. Node 2 takes that for the one it has, and the logs differ for ever.
+                // 4. It appends another entry 11 in term 5. Node 2 mistakes that entry for the one it has, and the logs differ for ever.
                 break;
             case VoteResult.Won:
                 core.BecomeLeader();
@@ -130,7 +133,8 @@ internal static class Elections
     }
 
     /// <summary>
-    /// Runs one tick of the roll call: while a restarted member has no leader, it asks all other voters where their logs end.
+    /// Runs one tick of the roll call, which detects a disk that was replaced by an older copy: while a restarted member has no leader, it
+    /// asks all other voters where their logs end.
     /// </summary>
     public static void AskAfterRestart(RaftCore core)
     {

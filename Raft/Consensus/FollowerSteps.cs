@@ -51,8 +51,9 @@ internal static class FollowerSteps
             return StepResult.Forked;
         }
 
-        // Node 2 owes index 10 of term 2, and has got back 8 from the leader of term 3, which now reminds it of that. If 8 replaced the
-        // debt, this append would pay it, and 9 and 10 would still be missing.
+        // The debt is the last index that this node acknowledged and then lost. A report of a lower index must not replace it. Say node 2
+        // has lost the entries up to 10 of term 2. The leader of term 3 has resent 8, and now reports 8 as acknowledged. If 8 replaced the
+        // debt, this append would clear the debt, and 9 and 10 would still be missing.
         var isWithinDebt = message.AcknowledgedUpTo < core.Debt.UpTo && message.AcknowledgedUpTo <= log.LastIndex;
         if (message.AcknowledgedUpTo > log.Committed && !isWithinDebt)
         {
@@ -103,8 +104,8 @@ internal static class FollowerSteps
 
     private static void HandleHeartbeat(RaftCore core, in Message message)
     {
-        // Only an append ends the roll call of a restarted member, and an idle leader sends none. So the member asks for one, although its
-        // log looks complete.
+        // A restarted member restricts its vote (the roll call) until an append confirms its log, and an idle leader sends no appends. So
+        // the member asks for one, although its log looks complete.
         var awaitsAppend = core.RollCall.IsOpen && message.Commit == core.Log.LastIndex;
         if (!awaitsAppend && (message.Commit <= core.Log.Committed || message.Commit <= core.Agreed))
         {
@@ -112,7 +113,8 @@ internal static class FollowerSteps
         }
         else
         {
-            // A heartbeat only commits what this node has acknowledged. But this process has not compared those entries with the leader's.
+            // The leader believes that this node has acknowledged the entries up to this commit index. But since its restart, this node has
+            // not compared those entries with the leader's.
             DoubtOwnLog(core, message);
         }
 
@@ -189,7 +191,8 @@ internal static class FollowerSteps
         ref var forwarded = ref core.Send(MessageType.MsgReadIndex, core.Leader);
         forwarded.From = message.From == NodeId.None ? core.Id : message.From;
         forwarded.Context = message.Context;
-        // Only a follower's own request confirms the leader. One that it passes on for another member does not.
+        // A follower's own read request proves that it still follows this leader in this term. A request that it relays for another member
+        // proves nothing.
         forwarded.AskedIn = core.Config.ReadsConfirmLeader && message.From == NodeId.None ? core.Term : Term.Zero;
     }
 }

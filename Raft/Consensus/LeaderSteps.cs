@@ -69,7 +69,7 @@ internal static class LeaderSteps
     {
         if (!message.Reject && message.Index > core.Log.LastIndex)
         {
-            // No member can have more of this leader's log than the leader itself.
+            // A member cannot have acknowledged an index beyond the end of this leader's log.
             return StepResult.Malformed;
         }
 
@@ -100,7 +100,7 @@ internal static class LeaderSteps
     /// <summary>Lowers the match index of a follower that has lost acknowledged entries, and sends them again.</summary>
     /// <remarks>
     /// Node 2 has acknowledged index 10, and restarts from a copy of its disk that ends at 7. Raft never lowers a match index, so the
-    /// leader would take each rejection at or below 10 for a late one, and never send 8 to 10 again.
+    /// leader would ignore each rejection at or below 10 as outdated, and never send 8 to 10 again.
     /// </remarks>
     private static void HandleLostEntries(RaftCore core, Progress member, in Message message)
     {

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Raft.Consensus;
 
 /// <summary>
-/// Messages that wait for the next Ready, with their entries. A node fills one outbox while the caller's Ready shows another. The two are
-/// swapped when a Ready is filled, so nothing is copied.
+/// Messages, with their entries, that wait for the next Ready (the batch of work that a node hands to its caller). A node fills one
+/// instance while the caller's Ready exposes another. The two are swapped when a Ready is filled, so nothing is copied.
 /// </summary>
 internal sealed class OutgoingMessages
 {

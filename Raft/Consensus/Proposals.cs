@@ -51,7 +51,8 @@ internal static class Proposals
 
         core.UncommittedBytes += bytes;
         core.Log.Append(entries, core.Term);
-        // This message returns when the entries are durable here. It counts as this node's acknowledgement.
+        // The leader sends this message to itself. It is delivered once the entries are durable here, and counts as the leader's own
+        // acknowledgement.
         core.Send(MessageType.MsgAppResp, core.Id).Index = core.Log.LastIndex;
         return true;
     }

@@ -4,8 +4,8 @@ using Wetware.Raft.Tracking;
 namespace Wetware.Raft.Consensus;
 
 /// <summary>
-/// Puts idle groups to sleep, so that thousands of unused groups cost nothing. A follower that does not receive the notification times out
-/// and asks for a pre-vote, which wakes the leader.
+/// Puts idle groups to sleep, so that thousands of unused groups cost nothing. A sleeping group sends no heartbeats and starts no
+/// elections. A follower that misses the leader's request to sleep times out and asks for a pre-vote, which wakes the leader.
 /// </summary>
 internal static class Quiescence
 {
@@ -37,7 +37,7 @@ internal static class Quiescence
 
     /// <summary>
     /// On a follower: handles a heartbeat of the leader. The follower goes to sleep if the heartbeat asks for it, its log is complete, and
-    /// it has received nothing later.
+    /// it has not seen a later heartbeat round.
     /// </summary>
     /// <returns>Whether the leader needs an answer.</returns>
     public static bool Hear(RaftCore core, in Message heartbeat)
@@ -81,8 +81,8 @@ internal static class Quiescence
         }
         else if (core.Config.ReadMode != ReadMode.LeaseBased)
         {
-            // A dead leader takes two timeouts to replace: this follower's timeout wakes the next one, which then waits for its own. So
-            // each woken follower starts with half of its timeout elapsed.
+            // Replacing a dead leader would take two election timeouts: this follower's campaign wakes the next follower, which then waits
+            // for its own timeout. So each woken follower starts with half of its timeout elapsed.
             core.ElectionElapsed = Math.Max(core.ElectionElapsed, core.RandomizedElectionTicks / 2);
         }
     }

@@ -100,7 +100,9 @@ internal sealed class RaftCore
     /// <summary>Whether a member needs a newer snapshot than the storage has.</summary>
     public bool NeedsNewerSnapshot { get; set; }
 
-    /// <summary>Whether this leader asked another member to campaign. Then no lease is valid for the rest of the term.</summary>
+    /// <summary>
+    /// Whether this leader asked another member to campaign. Then the leader may not answer reads from its lease for the rest of the term.
+    /// </summary>
     public bool IsLeaseVoid { get; set; }
 
     /// <summary>Whether the group sleeps: nothing is in progress, and ticks have no effect until a message or request arrives.</summary>
@@ -120,13 +122,18 @@ internal sealed class RaftCore
     /// </summary>
     public bool IsStorageStalled => Config.StepDownOnStalledStorage && _stalledTicks >= Config.ElectionTicks;
 
-    /// <summary>The entries that this node has lost, according to the leader.</summary>
+    /// <summary>The entries that this node once acknowledged and has lost, as a leader reported.</summary>
     public Debt Debt { get; } = new();
 
-    /// <summary>The check with which a restarted node finds out whether other voters have a longer log than its disk.</summary>
+    /// <summary>
+    /// The roll call: the check with which a restarted node finds out whether other voters have a longer log than its disk.
+    /// </summary>
     public RollCall RollCall { get; }
 
-    /// <summary>Whether this node may have forgotten a vote in a restart, so that an election with its vote must skip terms.</summary>
+    /// <summary>
+    /// Whether this node may have forgotten a vote in a restart, because its disk may be an older copy. An election that counts its vote
+    /// must then jump ahead by a random number of terms.
+    /// </summary>
     public bool MayLackVotes => Config.SkipsTerms && RollCall.MayLackVotes(Tracker);
 
     /// <summary>Whether a member that may have forgotten votes has granted this node a pre-vote.</summary>
@@ -159,7 +166,10 @@ internal sealed class RaftCore
         : Config.LostUpTo > Debt.UpTo ? Config.LostUpTo
         : Debt.UpTo;
 
-    /// <summary>The answer to a roll call: where this log ends, or where it can have ended before it lost entries.</summary>
+    /// <summary>
+    /// The answer to a restarted member that asks where this log ends: the last entry, or the last one that this node may have had before
+    /// it lost entries.
+    /// </summary>
     /// <remarks>
     /// Nodes 1 and 2 have committed index 10. Node 2 restarts from a copy that ends at 7, and node 1 finds its entry 8 damaged. If node 1
     /// answered "7", node 2 would elect node 3, whose log ends at 7, although node 1 knows that entries up to 10 existed.
@@ -181,7 +191,10 @@ internal sealed class RaftCore
 
     public SoftState SoftState => new(Leader, Role);
 
-    /// <summary>Whether this node can lead: it is a full voter with complete state.</summary>
+    /// <summary>
+    /// Whether this node can lead: it is a voter but no witness, it has no missing entries or pending snapshot, its storage works, and no
+    /// check after a restart forbids it.
+    /// </summary>
     public bool IsPromotable =>
         Tracker.Find(Id) is { IsLearner: false, IsWitness: false }
         && Log.Unstable.Snapshot is null
@@ -196,8 +209,8 @@ internal sealed class RaftCore
     public bool IsInLease => Config.CheckQuorum && Leader != NodeId.None && ElectionElapsed < Config.ElectionTicks;
 
     /// <summary>
-    /// Whether this node may still be bound by a lease from before its restart. Leases are only safe if a restarted voter does not vote for
-    /// one election timeout.
+    /// Whether a leader may still hold a read lease that this node confirmed before its restart. Leases are only safe if a restarted voter
+    /// does not vote for one election timeout.
     /// </summary>
     public bool MayHaveForgottenLease => Config.ReadMode == ReadMode.LeaseBased && Ticks < (ulong)Config.ElectionTicks && Term > Term.Zero;
 
@@ -245,7 +258,9 @@ internal sealed class RaftCore
         (Leader, Role) = (NodeId.None, Role.PreCandidate);
     }
 
-    /// <summary>From candidate: lead the term. The first entry is empty and commits those of earlier terms.</summary>
+    /// <summary>
+    /// From candidate: lead the term. The leader appends an empty entry, whose commit also commits the entries of earlier terms.
+    /// </summary>
     public void BecomeLeader()
     {
         Invariant.Check(Role == Role.Candidate && Vote == Id && !IsRepairing);
@@ -313,8 +328,8 @@ internal sealed class RaftCore
     }
 
     /// <summary>
-    /// Adds a message to the outbox, which the caller must fill in at once. Votes and acknowledgements are held back until the state so far
-    /// is durable. Only those can be addressed to this node itself.
+    /// Queues an outgoing message, which the caller must fill in at once. Votes and acknowledgements are held back until the state so far
+    /// is durable. Only these two kinds can be addressed to this node itself.
     /// </summary>
     public ref Message Send(MessageType type, NodeId to)
     {
@@ -324,7 +339,7 @@ internal sealed class RaftCore
         message.Type = type;
         message.To = to;
         message.From = Id;
-        // Proposals and read requests carry no term, so that whoever leads handles them like its own.
+        // Proposals and read requests carry no term, so that the current leader accepts them whatever its term.
         message.Term = type is MessageType.MsgProp or MessageType.MsgReadIndex ? Term.Zero : Term;
         return ref message;
     }

@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Raft.Consensus;
 
-/// <summary>The whole log as the core sees it: the stored part, and the unstable end, which takes precedence.</summary>
+/// <summary>
+/// The whole log as the Raft algorithm sees it: the stored entries, and the "unstable" end that is not durable yet. Where both have an
+/// index, the unstable entry counts.
+/// </summary>
 internal sealed class RaftLog
 {
     private readonly IRaftStorage _storage;
@@ -78,8 +81,9 @@ internal sealed class RaftLog
     public bool IsUpToDate(LogIndex last, Term term) => term > LastTerm || (term == LastTerm && last >= LastIndex);
 
     /// <summary>
-    /// Estimates where another log, of which one entry is known, still agrees with this one: the highest index not above <paramref
-    /// name="index"/> whose term here is at most <paramref name="term"/> or unknown (then the result's term is 0).
+    /// Estimates where another log still agrees with this one, given one of its entries. Returns the highest index not above
+    /// <paramref name="index"/> whose term here is at most <paramref name="term"/>. Stops early at an index whose term is unknown, and
+    /// returns term 0 for it.
     /// </summary>
     public (LogIndex Index, Term Term) FindConflictByTerm(LogIndex index, Term term)
     {
@@ -144,7 +148,9 @@ internal sealed class RaftLog
         return AppendOutcome.Appended;
     }
 
-    /// <summary>Whether a leader's entries prove that its log lacks an entry that is committed here: the histories have forked.</summary>
+    /// <summary>
+    /// Whether a leader's entries prove that the leader's log does not contain an entry that is committed here: the histories have forked.
+    /// </summary>
     public bool Contradicts(LogIndex prev, Term prevTerm, ReadOnlySpan<Entry> entries)
     {
         var isOther = Contradicts(prev, prevTerm);

@@ -3,9 +3,10 @@ using Wetware.Core;
 namespace Wetware.Raft.Consensus;
 
 /// <summary>
-/// The reads that wait for a proof that this leader still leads, and the heartbeat rounds that prove it. Rounds are numbered from 1 in each
-/// term. A read waits for the first round that starts after its arrival. A round is confirmed when a quorum of voters has answered it or a
-/// later one. Numbers are never reused, so late, repeated or reordered answers cannot confirm a wrong round.
+/// The reads that wait for a proof that this leader still leads, and the heartbeat rounds that prove it. A round is one heartbeat to every
+/// member. Rounds are numbered from 1 in each term. A read waits for the first round that starts after its arrival. A round is confirmed
+/// when a quorum of voters has answered it or a later one. Numbers are never reused, so late, repeated or reordered answers cannot confirm
+/// a wrong round.
 /// </summary>
 internal sealed class ReadIndexes
 {
@@ -25,7 +26,9 @@ internal sealed class ReadIndexes
     /// <summary>Whether no read waits.</summary>
     public bool IsIdle => _waiting.Count + _postponed.Count == 0;
 
-    /// <summary>Whether the current round's heartbeats have not been handed out yet. Further reads can then share the round.</summary>
+    /// <summary>
+    /// Whether the current round's heartbeats have not been given to the caller for sending yet. Further reads can then share the round.
+    /// </summary>
     public bool IsRoundUnsent => _isRoundUnsent;
 
     /// <summary>Whether more reads may wait.</summary>
@@ -40,7 +43,7 @@ internal sealed class ReadIndexes
         return Round;
     }
 
-    /// <summary>Records that the heartbeats have been handed out to the host.</summary>
+    /// <summary>Records that the heartbeats have been given to the caller for sending.</summary>
     public void Sent() => _isRoundUnsent = false;
 
     /// <summary>Returns the tick at which a round started; false if it is no longer known.</summary>

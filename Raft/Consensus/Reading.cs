@@ -46,7 +46,9 @@ internal static class Reading
         }
     }
 
-    /// <summary>Called when a member has answered a heartbeat round.</summary>
+    /// <summary>
+    /// Called when a member has answered a heartbeat. <c>round</c> is the sequence number of that heartbeat in this term.
+    /// </summary>
     public static void Acknowledge(RaftCore core, Progress member, ulong round)
     {
         if (round > core.Reads.Round)
@@ -83,8 +85,9 @@ internal static class Reading
         && voters.Contains(core.Id);
 
     /// <summary>
-    /// Whether no other leader can have been elected yet. After answering a round, voters wait for an election timeout. Counting in whole
-    /// ticks can be off by one at either end, so two ticks are subtracted besides the drift.
+    /// Whether this leader has a lease: no other leader can have been elected yet. After answering a heartbeat, a voter refuses other
+    /// candidates for an election timeout. Counting in whole ticks can be off by one at either end, so two ticks are subtracted besides the
+    /// drift.
     /// </summary>
     public static bool HasLease(RaftCore core)
     {

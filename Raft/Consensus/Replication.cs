@@ -18,7 +18,7 @@ internal static class Replication
         }
     }
 
-    /// <summary>Sends entries only to followers that lack some.</summary>
+    /// <summary>Sends entries only to followers that have not been sent all of the log yet.</summary>
     public static void BroadcastMissing(RaftCore core)
     {
         foreach (var member in core.Tracker.Members)
@@ -30,7 +30,7 @@ internal static class Replication
         }
     }
 
-    /// <summary>Starts a heartbeat round.</summary>
+    /// <summary>Sends a heartbeat to every other member. They share one round number, with which their answers confirm reads.</summary>
     public static void BroadcastHeartbeat(RaftCore core)
     {
         var round = core.Reads.StartRound(core.Ticks);
@@ -51,7 +51,7 @@ internal static class Replication
         }
     }
 
-    /// <summary>Sends the witnesses the entries that this leader has just made durable.</summary>
+    /// <summary>Sends the witnesses (voters that store no payloads) the entries that this leader has just made durable.</summary>
     public static void FeedWitnesses(RaftCore core)
     {
         foreach (var member in core.Tracker.Members)
@@ -103,7 +103,8 @@ internal static class Replication
         message.LogTerm = previousTerm;
         message.Entries = batch.Entries;
         message.Commit = log.Committed;
-        // Each append repeats what the follower has lost, because it may have restarted before it stored that.
+        // Each append repeats the last index that the follower has lost, because the follower may have restarted before it stored an
+        // earlier report.
         message.AcknowledgedUpTo = member.RepairsUpTo;
         if (core.Config.QuietCommits && !needsAnswer && batch.Entries.IsEmpty && mayCarryEntries && member.State == ProgressState.Replicate)
         {
@@ -117,7 +118,7 @@ internal static class Replication
 
     /// <summary>
     /// Handles a follower that rejects entries which it had acknowledged. Either the rejection is late, or the follower has lost the
-    /// entries. The leader sends the acknowledged index, and the follower answers which it is.
+    /// entries. The leader sends the acknowledged index, and the follower's answer shows which case applies.
     /// </summary>
     public static void Remind(RaftCore core, Progress member)
     {
@@ -183,7 +184,7 @@ internal static class Replication
 
         if (!snapshot.Metadata.ConfState.Contains(member.Id))
         {
-            // The snapshot is useless to a member that its configuration does not contain.
+            // A member that is not in the snapshot's configuration would reject the snapshot.
             core.NeedsNewerSnapshot = true;
             return false;
         }

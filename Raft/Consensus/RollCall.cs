@@ -20,7 +20,9 @@ namespace Wetware.Raft.Consensus;
 /// <param name="electionTicks">The election timeout.</param>
 internal sealed class RollCall(NodeId self, int electionTicks)
 {
-    /// <summary>How long all voters have time to answer, in election timeouts. Then the answers so far count.</summary>
+    /// <summary>
+    /// How long all voters have time to answer, in election timeouts. After that, the member decides with the answers that it has.
+    /// </summary>
     private const int AnswerTimeouts = 2;
 
     /// <summary>
@@ -37,7 +39,9 @@ internal sealed class RollCall(NodeId self, int electionTicks)
 
     private enum Phase : byte
     {
-        /// <summary>The disk counts as current: the member is new, has agreed with a leader's log, or has become the leader.</summary>
+        /// <summary>
+        /// The disk is trusted to be up to date: the member is new, has agreed with a leader's log, or has become the leader.
+        /// </summary>
         Confirmed,
 
         /// <summary>The member has restarted. It collects the ends of the other logs, and votes for no log behind them.</summary>

@@ -66,7 +66,9 @@ internal static class Steps
         Proposals.LeaveJointIfDue(core);
     }
 
-    /// <summary>Enters the message's term if necessary. Returns false if the message must be ignored.</summary>
+    /// <summary>
+    /// Handles a message from a later term, and moves this node to that term if necessary. Returns false if the message must be ignored.
+    /// </summary>
     private static bool MeetHigherTerm(RaftCore core, in Message message)
     {
         var isRequest = message.Type is MessageType.MsgVote or MessageType.MsgPreVote;

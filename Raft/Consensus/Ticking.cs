@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Raft.Consensus;
 
-/// <summary>How time passes for a node.</summary>
+/// <summary>Advances a node's election and heartbeat timers by one tick, and acts on those that expire.</summary>
 internal static class Ticking
 {
     public static void Tick(RaftCore core)

@@ -14,7 +14,7 @@ internal sealed class UnstableLog(LogIndex next)
     /// <summary>The index of the first entry here, or of the next one if there is none.</summary>
     public LogIndex Offset { get; private set; } = next;
 
-    /// <summary>The index after the last entry that was handed out. Invariant: not below <see cref="Offset"/>.</summary>
+    /// <summary>The index after the last entry that was handed out to be persisted. Invariant: not below <see cref="Offset"/>.</summary>
     public LogIndex InProgress { get; private set; } = next;
 
     /// <summary>The index after the last entry here.</summary>
@@ -26,7 +26,7 @@ internal sealed class UnstableLog(LogIndex next)
     /// <summary>The snapshot that replaces everything before <see cref="Offset"/>, until it is installed.</summary>
     public Snapshot? Snapshot { get; private set; }
 
-    /// <summary>Whether the snapshot was handed out.</summary>
+    /// <summary>Whether the snapshot was handed out to be installed.</summary>
     public bool IsSnapshotInProgress { get; private set; }
 
     /// <summary>The entries from <paramref name="from"/> up to, not including, <paramref name="until"/>.</summary>

@@ -4,8 +4,8 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Frames data of the application like a snapshot, so that it can be the first part of a backup (<see cref="SnapshotFile.Attachment"/>).
-/// The data need not be in a file. Immutable.
+/// Encodes extra data, such as blobs, in the file format of a snapshot, so that the data can be the first section of a backup
+/// (<see cref="SnapshotFile.Attachment"/>). The data need not be in a file. Immutable.
 /// </summary>
 /// <param name="data">The size of the data, and their CRC-32C.</param>
 public sealed class BackupAttachment(SnapshotReference data)
@@ -34,7 +34,7 @@ public sealed class BackupAttachment(SnapshotReference data)
 
     /// <summary>Writes a range of the file.</summary>
     /// <param name="offset">The start of the range.</param>
-    /// <param name="source">The data that <see cref="DataFor"/> has named.</param>
+    /// <param name="source">The range of the data that <see cref="DataFor"/> returned.</param>
     /// <param name="destination">Receives the range, whose length is that of this buffer.</param>
     public void Frame(long offset, ReadOnlySpan<byte> source, Span<byte> destination)
     {

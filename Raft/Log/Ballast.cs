@@ -16,7 +16,8 @@ internal sealed class Ballast(IFileSystem files, string purpose)
     public int Bytes => _bytes;
 
     /// <summary>
-    /// Creates the file, as large as the free space allows within the bounds. Does nothing if it exists or the minimum does not fit.
+    /// Creates the file with the maximum size, or with the free disk space if that is less. Does nothing if the file exists or the minimum
+    /// does not fit.
     /// </summary>
     public void Hold(int bytesMin, int bytesMax)
     {

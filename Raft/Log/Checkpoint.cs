@@ -7,8 +7,8 @@ namespace Wetware.Raft.Log;
 /// prepares a checkpoint, and any one thread can write it.
 /// </summary>
 /// <remarks>
-/// Each group has two slots in the file, and each slot also names the oldest segment that must exist. Recovery believes the highest such
-/// number. To free segments 3 and 4, a checkpoint takes three rounds, with a sync after each:
+/// Each group has two slots in the file, and each slot also names the oldest segment that must exist. Recovery ignores the segments below
+/// the highest such number. To free segments 3 and 4, a checkpoint takes three rounds, with a sync after each:
 /// 1. The first slots get the new state, and still name segment 3. If the slot of group 1 named segment 5 now, a crash before the slot of
 ///    group 2 would make recovery skip segment 3, which may have the only record of that group's vote.
 /// 2. The second slots get the new state, and name segment 5.
@@ -26,7 +26,7 @@ internal sealed class Checkpoint(StateFile state)
     /// <summary>Collects the state of all groups that have changed.</summary>
     /// <param name="groups">All groups.</param>
     /// <param name="batch">The number of the last batch that is on disk.</param>
-    /// <param name="oldest">The oldest segment there is.</param>
+    /// <param name="oldest">The number of the oldest segment that exists now.</param>
     /// <param name="kept">The oldest segment that is kept.</param>
     public void Prepare(IReadOnlyCollection<GroupLog> groups, ulong batch, ulong oldest, ulong kept)
     {

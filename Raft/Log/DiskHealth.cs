@@ -27,7 +27,7 @@ internal sealed class DiskHealth(IFileSystem files)
         }
     }
 
-    /// <summary>Fails the log if a name no longer leads to its file.</summary>
+    /// <summary>Fails the log if the file name no longer refers to the file that the log has open.</summary>
     /// <exception cref="LogFailedException">The file was deleted, moved or replaced.</exception>
     public void RequireLinked(string name, IFile? file)
     {

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// The most recent entries of a group in memory: those that fast followers need, and all that are not durable yet. A ring with a limit on
-/// payload bytes and entries, which does not apply to entries that are not durable.
+/// The most recent entries of a group in memory: those that fast followers need, and all that are not durable yet. It is a ring with limits
+/// on payload bytes and on entries. Entries that are not durable are never evicted, even above the limits.
 /// </summary>
 internal sealed class EntryCache(int bytesMax)
 {
@@ -30,7 +30,7 @@ internal sealed class EntryCache(int bytesMax)
         return ref _ring[(int)index & (_ring.Length - 1)];
     }
 
-    /// <summary>Adds the next entry. If there are too many, it removes the oldest durable ones.</summary>
+    /// <summary>Adds the next entry. If the cache is over a limit, first evicts the oldest durable entries.</summary>
     public void Add(in Entry entry, LogIndex durable)
     {
         if (entry.Index.Value != End || _count == 0)

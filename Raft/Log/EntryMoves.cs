@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Copies entries of one group from an old segment to the end of the log, so that the segment can be deleted. Until the copies are on disk,
-/// the entries are read from their old place.
+/// the entries are read from their old place. The open batch is the set of records that the next flush will write.
 /// </summary>
 internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable entries)
 {

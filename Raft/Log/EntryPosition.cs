@@ -4,7 +4,7 @@ namespace Wetware.Raft.Log;
 
 /// <summary>The location of an entry's record in the segments, with the facts about the entry that are kept in memory.</summary>
 /// <param name="Term">Its term.</param>
-/// <param name="Segment">The low half of the segment's number, which identifies a segment in use.</param>
+/// <param name="Segment">The low 32 bits of the segment's number, which are unique among the segments in use.</param>
 /// <param name="Offset">The offset of its record in the segment; 0 if the entry is lost without a record.</param>
 /// <param name="Length">Bytes of its payload.</param>
 /// <param name="Type">Its type.</param>

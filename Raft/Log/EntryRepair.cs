@@ -22,7 +22,8 @@ public sealed class EntryRepair
 
     private Phase _phase;
 
-    // The last batch with a restored entry. It stays zero while all were overwritten in place, which is durable at once.
+    // The number of the last write batch with a restored entry. It stays zero while every entry was restored by overwriting its old record,
+    // which is durable at once.
     private ulong _lastBatch;
 
     internal EntryRepair(WriteAheadLog log, GroupLog group)
@@ -54,7 +55,8 @@ public sealed class EntryRepair
     internal LogTerms Terms { get; private set; }
 
     /// <summary>
-    /// Merges what another member knows about the terms of the log: its result of <see cref="GroupLog.ReadTerms"/>, however old.
+    /// Merges what another member knows about the terms of the log. Pass that member's result of <see cref="GroupLog.ReadTerms"/>, which
+    /// may be of any age.
     /// </summary>
     public void Learn(LogTerms other)
     {
@@ -63,7 +65,7 @@ public sealed class EntryRepair
     }
 
     /// <summary>Stores a copy of the <see cref="Next"/> entry, if its checksum or its term proves that it is the lost entry.</summary>
-    /// <param name="copy">The result of <see cref="GroupLog.ReadStored"/> on any member but a witness, including this one.</param>
+    /// <param name="copy">The result of <see cref="GroupLog.ReadStored"/> on any member that stores payloads, including this one.</param>
     /// <returns>Whether it was written.</returns>
     /// <exception cref="LogFailedException">The log has stopped.</exception>
     public bool TryRestore(in Entry copy)
@@ -88,8 +90,8 @@ public sealed class EntryRepair
     internal void End() => _phase = Phase.Ended;
 
     /// <summary>
-    /// Appends a record with the copy, if its term proves it. The entry stays unreadable until the log is opened again, because the running
-    /// consensus core must not find entries that it has not appended.
+    /// Appends a record with the copy, if the copy's term proves that it is the lost entry and the disk has room. The entry stays
+    /// unreadable until the log is opened again, because the running consensus core must not find entries that it has not appended.
     /// </summary>
     private bool TryRestate(in Entry copy)
     {

@@ -20,7 +20,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     private readonly PositionIndex _positions = new(log.PositionPages);
     private readonly EntryCache _cache = new(cacheBytes);
 
-    // Copies of the restored entries that are not on the disk yet, by their new position, which the cache does not cover.
+    // Copies of lost entries that were written again and are not on the disk yet, by their new position. The cache does not hold them.
     private Dictionary<EntryPosition, Entry>? _restored;
     private Dictionary<EntryPosition, Entry>? _restoredFlushing;
 
@@ -296,7 +296,8 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     public bool IsCached(ulong from) => from >= _cache.First && from < _cache.End;
 
     /// <summary>
-    /// The end of the entries from <paramref name="from"/> on that must be read from disk, at most <paramref name="until"/>.
+    /// The index at which a disk read that starts at <paramref name="from"/> can stop: the first cached entry after it, or
+    /// <paramref name="until"/> if that comes first.
     /// </summary>
     public ulong ColdUntil(ulong from, ulong until) =>
         Math.Min(until, _cache.End > _cache.First && _cache.First > from ? _cache.First : until);

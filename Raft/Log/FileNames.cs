@@ -31,7 +31,10 @@ internal static class FileNames
 
     public static bool TryPart(string name, out ulong number) => TryNumbered(name, PartSuffix, out number);
 
-    /// <summary>The name of the extent map of a part: the file that says where the part's bytes are in a segment.</summary>
+    /// <summary>
+    /// The name of a part's extent map. A part is an immutable piece of stored data that snapshots share, and its map says where its bytes
+    /// are in a log segment.
+    /// </summary>
     public static string Map(ulong part, ulong segment) =>
         string.Create(CultureInfo.InvariantCulture, $"{part:x16}-{segment:x16}{MapSuffix}");
 

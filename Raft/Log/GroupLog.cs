@@ -4,8 +4,9 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// One group's part of the log: its core reads it, and its host writes it. Appended data can be read at once, and is durable after the next
-/// flush. Must be used on the thread that owns the <see cref="WriteAheadLog"/>.
+/// One Raft group's share of the node's write-ahead log. The consensus core reads it, and the code that drives the core writes it. Appended
+/// data can be read at once, and is durable after the next flush. The open batch is the records that this flush will write. Must be used on
+/// the thread that owns the <see cref="WriteAheadLog"/>.
 /// </summary>
 public sealed class GroupLog : IRaftStorage
 {
@@ -15,7 +16,8 @@ public sealed class GroupLog : IRaftStorage
     private readonly EntryMoves _moves;
     private StateSlot _settled;
 
-    // Whether the entries behind a lost one were marked as lost too. Records that replace them then tell a replay to do the same.
+    // Whether the entries after a lost one were marked as lost too. The records that replace them then carry the Refills flag, so that
+    // recovery marks them in the same way.
     private bool _isRefilling;
     private EntryRepair? _repair;
 
@@ -52,7 +54,7 @@ public sealed class GroupLog : IRaftStorage
     /// <summary>The last index that is known to be on disk.</summary>
     public LogIndex DurableIndex => _entries.Durable;
 
-    /// <summary>The first entry whose payload the log may still keep by reference. It reads earlier ones from the disk.</summary>
+    /// <summary>The first entry whose payload the log may still keep by reference. Earlier entries are read from the disk.</summary>
     public LogIndex FirstCached => _entries.FirstCached;
 
     /// <summary>The snapshot that replaces the start of the log; null if there is none.</summary>
@@ -69,7 +71,7 @@ public sealed class GroupLog : IRaftStorage
 
     /// <summary>
     /// Whether entries after <see cref="StoredLast"/> may have been acknowledged. The node must not vote or campaign until a leader has
-    /// sent it the log.
+    /// sent it new entries or a snapshot.
     /// </summary>
     public bool IsTailUncertain { get; internal set; }
 
@@ -99,7 +101,8 @@ public sealed class GroupLog : IRaftStorage
     internal EntryTable Table => _entries;
 
     /// <summary>
-    /// The group's hard state and first index without the changes in the open batch. A checkpoint must store only what is durable.
+    /// The group's hard state and first index without the changes in the open batch. A checkpoint, which saves this state to the state
+    /// file, must store only what is durable.
     /// </summary>
     internal StateSlot Settled => IsTouched ? _settled : Slot();
 
@@ -136,8 +139,8 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>
-    /// The first index in [<paramref name="from"/>, <paramref name="to"/>] for which the entries from there on take at most <paramref
-    /// name="bytesMax"/> bytes of the log.
+    /// The first index in [<paramref name="from"/>, <paramref name="to"/>] for which the entries from there to the end of that range take
+    /// at most <paramref name="bytesMax"/> bytes of the log.
     /// </summary>
     public LogIndex FirstWithin(LogIndex from, LogIndex to, long bytesMax) => _entries.FirstWithin(from, to, bytesMax);
 
@@ -148,8 +151,8 @@ public sealed class GroupLog : IRaftStorage
     public EntryRepair? Repair() => HasUnknown ? _repair ??= new(_log, this) : null;
 
     /// <summary>
-    /// The index range of each term in this log, as far as damage has left it known. Another member uses it to check copies of its lost
-    /// entries. Takes time linear in the number of entries.
+    /// The index range of each term in this log, without the entries whose terms were lost to damage. Another member uses it to check
+    /// copies of its lost entries. Takes time linear in the number of entries.
     /// </summary>
     public LogTerms ReadTerms() =>
         _repair?.Terms
@@ -226,8 +229,8 @@ public sealed class GroupLog : IRaftStorage
         {
             if (entry.Term is null)
             {
-                // The repair is created first, so that it knows the terms of the later entries. It restores the original entry, which they
-                // do follow.
+                // Create the repair first, so that it records the terms of the later entries before they are marked as lost. Those terms
+                // stay valid for the repair, because it restores only the original entries.
                 _ = Repair();
                 _isRefilling = true;
                 _entries.LoseAfter(entry.Index.Value);
@@ -249,7 +252,7 @@ public sealed class GroupLog : IRaftStorage
                 && SegmentRecords.CorrectBit(_log.SegmentOf(position), position)
             );
 
-    /// <summary>Reads a durable entry from its segment, also one behind a damaged entry; null if there is no intact record.</summary>
+    /// <summary>Reads a durable entry from its segment, even if an earlier entry is damaged; null if there is no intact record.</summary>
     public Entry? ReadStored(LogIndex index) =>
         index > _entries.Offset
         && index <= DurableIndex
@@ -351,8 +354,8 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>
-    /// The position of an entry's payload in its segment, so that a payload file can refer to it instead of copying it. It is the default
-    /// if the entry is not durable or too small, or if the log lends no segments.
+    /// The position of an entry's payload in its segment, so that a payload file can refer to it instead of copying it. Returns the default
+    /// if the entry is not durable, not readable or too small, or if the log does not allow such references now.
     /// </summary>
     internal LogPosition PositionOf(LogIndex index) =>
         index > _entries.Offset
@@ -440,9 +443,9 @@ public sealed class GroupLog : IRaftStorage
         IsHardStateUnknown |= lastSequence > SlotBatch;
         IsTailUncertain = true;
 
-        // Only a commit index from before the lost batches counts. Suppose the replay has entries 8 to 10 of term 2 with commit index 7. A
-        // lost batch replaced them by entries of term 3, and the state file, written later, says "commit 10". Trusting that would keep the
-        // entries of term 2 as committed.
+        // Trust only a commit index that was stored before the lost batches. Suppose the replay has entries 8 to 10 of term 2 with commit
+        // index 7. A lost batch replaced them by entries of term 3, and the state file, written later, says "commit 10". Trusting that
+        // would keep the entries of term 2 as committed.
         var commit = firstSequence > SlotBatch ? HardState.Commit : _replayedCommit;
         _entries.LoseAfter(Math.Max(_entries.Offset.Value, commit.Value));
     }

@@ -36,7 +36,10 @@ public interface IFile : IDisposable
     /// </summary>
     void Shorten(long length) { }
 
-    /// <summary>Gives the room of the zeros from <paramref name="offset"/> on back to the disk, if it can. The content stays the same.</summary>
+    /// <summary>
+    /// Frees the disk blocks from <paramref name="offset"/> on, if the file system can. They must contain only zeros, so the content stays
+    /// the same.
+    /// </summary>
     void Deallocate(long offset) { }
 
     /// <summary>Like <see cref="WriteAt"/>, for a long sequential write. It can pause, so that it delays no sync of the log.</summary>

@@ -9,7 +9,7 @@ public interface IFileSystem
     /// <summary>The name of the folder in messages.</summary>
     string Name { get; }
 
-    /// <summary>The free bytes of the disk; the largest number if they are not known.</summary>
+    /// <summary>The free bytes of the disk; <c>long.MaxValue</c> if they are not known.</summary>
     long FreeBytes => long.MaxValue;
 
     /// <summary>The names of all files, in any order.</summary>
@@ -18,13 +18,13 @@ public interface IFileSystem
     /// <summary>Opens an existing file for reading and writing.</summary>
     IFile Open(string name);
 
-    /// <summary>Reads a range of a file if that needs no disk. Returns whether it has filled the destination.</summary>
+    /// <summary>Reads a range of a file only if it is in the system's cache. Returns whether the destination was filled.</summary>
     bool TryReadCached(string name, long position, Span<byte> destination) => false;
 
     /// <summary>Asks that the next read of a file uses the disk, and not a cache. By default it has no effect.</summary>
     void Evict(string name) { }
 
-    /// <summary>Whether a name still leads to a file. Called after each batch, so it must be cheap.</summary>
+    /// <summary>Whether a file name still refers to an open file. Called after each write of the log, so it must be cheap.</summary>
     /// <param name="name">The name.</param>
     /// <param name="file">The file, which was opened here; null for any file.</param>
     bool IsLinked(string name, IFile? file) => true;

@@ -2,7 +2,7 @@ using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>Finds the link record of a segment.</summary>
+/// <summary>Finds the link record of a segment: its first record, which names the previous segment.</summary>
 internal sealed class LinkFinder : IRecordSink
 {
     public LinkRecord? Link { get; private set; }

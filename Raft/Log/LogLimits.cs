@@ -25,7 +25,9 @@ public static class LogLimits
     /// <summary>Bytes of the largest sector. Every batch is padded to one.</summary>
     public const int SectorBytesMax = 1 << 16;
 
-    /// <summary>Sectors of the smallest segment: a header, a batch of two, and enough room to be useful.</summary>
+    /// <summary>
+    /// Sectors of the smallest segment: a header, one batch (a write, which takes at least two sectors), and enough room to be useful.
+    /// </summary>
     public const int SegmentSectorsMin = 8;
 
     /// <summary>
@@ -37,24 +39,27 @@ public static class LogLimits
     public const int CacheEntriesMax = 1 << 14;
 
     /// <summary>
-    /// The next segment is created when this fraction of the current one is full: an eighth. So it is ready in time on a busy node, and not
-    /// created on an idle one.
+    /// The next segment is created when 1/N of the current one is full, where N is this value. So the next segment is ready in time on a
+    /// busy node, and not created on an idle one.
     /// </summary>
     public const int SegmentPartBeforeNext = 8;
 
     /// <summary>
-    /// If the disk has room for fewer segments than this, the next segment is created at once. A log that is opened again on a full disk
-    /// uses it.
+    /// If the disk has room for fewer segments than this, the next segment is created at once. A restart on a full disk can then use that
+    /// segment.
     /// </summary>
     public const int ScarceSegments = 4;
 
     /// <summary>
-    /// If the disk has room for fewer segments than this, the log reserves space in ballast files. The margin is so large that no other
-    /// program is likely to fill it between two checks of the free space.
+    /// If the disk has room for fewer segments than this, the log reserves space in ballast files (placeholders that it deletes when the
+    /// disk is full). The margin is so large that no other program is likely to use it up between two checks of the free space.
     /// </summary>
     internal const int BallastSegments = 64;
 
-    /// <summary>If the disk has room for fewer segments than this, new parts copy their bytes from the log, and keep no segment.</summary>
+    /// <summary>
+    /// If the disk has room for fewer segments than this, new parts (immutable data files that snapshots share) copy their bytes from the
+    /// log instead of referring to a segment, which would keep that segment on the disk.
+    /// </summary>
     internal const int LendingSegmentsMin = 16;
 
     /// <summary>The first format of a data folder in which parts can refer to segments.</summary>
@@ -83,7 +88,9 @@ public static class LogLimits
     /// </summary>
     public const int GapEntriesMax = 1 << 24;
 
-    /// <summary>The highest index a log can have: half of all numbers, so that sums of an index and a count never overflow.</summary>
+    /// <summary>
+    /// The highest index a log can have: half the range of a <c>ulong</c>, so that sums of an index and a count never overflow.
+    /// </summary>
     public const ulong IndexMax = long.MaxValue;
 
     /// <summary>Bytes of a snapshot's chunk. Each has one checksum, and an interrupted transfer repeats at most one.</summary>

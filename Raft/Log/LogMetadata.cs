@@ -2,7 +2,7 @@ using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>Verifies and rewrites the metadata of an open log, which otherwise only a start reads.</summary>
+/// <summary>Verifies and rewrites the metadata of an open log, which is otherwise read only when the log is opened.</summary>
 internal sealed class LogMetadata(
     IFileSystem files,
     LogOptions options,
@@ -61,7 +61,7 @@ internal sealed class LogMetadata(
 
     private static bool TryRewriteVote(GroupLog group)
     {
-        // A newer vote may have been in a lost batch. Writing the known one again would clear that doubt.
+        // A newer vote may have been in a lost write. Writing the known vote again would wrongly clear IsHardStateUnknown.
         if (group.IsHardStateUnknown)
         {
             return false;

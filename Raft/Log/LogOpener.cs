@@ -5,7 +5,8 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Opens a data folder: checks its owner, finds the chain of segments from the newest one with a batch back to the oldest, and replays it.
-/// Changes nothing on disk before all of that has succeeded.
+/// A batch is one write and sync, and each segment's link record names the previous segment. A spare is a segment file outside the chain.
+/// Ballast files are placeholders that reserve disk space. Changes nothing on disk before all of that has succeeded.
 /// </summary>
 internal sealed class LogOpener(IFileSystem files, LogOptions options)
 {
@@ -109,7 +110,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         var next = Math.Max(1, Math.Max(last.NextSequence, Highest(static slot => slot.Batch + 1)));
         if (lacksTail)
         {
-            // The new segment skips the number of a batch, so that each later start finds the loss too.
+            // The newest segment is missing. Leave a gap in the batch numbers, so that each later start detects the loss too.
             replay.OnHole(next, next);
             next++;
             (last, report) = (last with { LastRecordBytes = 0 }, report with { LostBatches = report.LostBatches + 1 });
@@ -120,8 +121,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             group.LatestSnapshot = log.Snapshots.LatestFor(group);
         }
 
-        // After a failed sync, file names and state slots may be readable from the kernel's cache but not on disk. So they are synced
-        // before any file is deleted on their evidence.
+        // After a failed sync, file names and state slots may be readable from the kernel's cache but not on disk. So sync them before
+        // deleting any file that they show as unneeded.
         files.SyncFolder();
         _state!.WriteAgain(_slots);
 
@@ -170,7 +171,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
     }
 
-    /// <summary>Chooses the size of the new segment. It must hold the last batch again, and should leave room for a snapshot.</summary>
+    /// <summary>Chooses the size of the new segment. It must hold a copy of the last batch, and should leave room for a snapshot.</summary>
     private int ChooseSegmentBytes(WriteAheadLog log, long snapshotRoom, in ScanResult last)
     {
         var parts = log.Snapshots.Parts.Files;
@@ -187,7 +188,9 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         return _sizes.Within(bytes, Math.Max(room, spareBytes), bytesMin: repeated + (4 * _options.SectorBytes));
     }
 
-    /// <summary>Retains, reuses or deletes a segment file that is not in the chain.</summary>
+    /// <summary>
+    /// Handles a segment file that is not in the chain: keeps it if snapshot data refers to its bytes, and otherwise reuses or deletes it.
+    /// </summary>
     private void FreeSpare(WriteAheadLog log, string name, int newSegmentBytes)
     {
         if (!log.Snapshots.Parts.Files.TryRetain(NumberOf(name)))
@@ -198,7 +201,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     }
 
     /// <summary>
-    /// Takes the segments that the newest segment's link skips out of the spares, so that they are kept until this start has synced.
+    /// Finds the segments between the newest one and the segment that its link names, and removes them from the spares. So they are kept
+    /// until this start has synced its new segment.
     /// </summary>
     /// <remarks>
     /// Segment 8 has only batch 40. A start copies that batch to segment 9, links 9 to 7, and its sync fails. The next start reads segment
@@ -226,7 +230,9 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         return skipped;
     }
 
-    /// <summary>Starts a new segment with a copy of the last batch, and links it to the place before the original.</summary>
+    /// <summary>
+    /// Starts a new segment with a copy of the last batch, and links the segment to the position just before the original batch.
+    /// </summary>
     /// <remarks>
     /// The sync of batch 40 fails, and the process restarts. The kernel's cache still shows the batch, but a second sync would not write
     /// it. If the node acknowledged its entries now, a power failure could lose them. The copy is a new write, whose sync can be trusted.
@@ -259,7 +265,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
         else
         {
-            // The newest segment contains nothing else, so the new one follows the one before it.
+            // The newest segment contains only the copied batch, so link the new segment to the newest one's predecessor.
             log.Start(number, last.NextSequence - 1, link.Previous, (int)link.PreviousEnd, bytes, records);
         }
     }

@@ -10,14 +10,14 @@ public sealed record LogOptions
     public int SegmentBytes { get; init; } = LogLimits.SegmentBytesDefault;
 
     /// <summary>
-    /// Whether a new log begins with a sixteenth of <see cref="SegmentBytes"/>, if the disk has much room. From format 4 on (see <see
-    /// cref="WriteAheadLog.RaiseFormat"/>), its file is no longer than that, and the next segment has a quarter.
+    /// Whether a new log's first segment has a sixteenth of <see cref="SegmentBytes"/>, if the disk has much room. From format 4 on (see
+    /// <see cref="WriteAheadLog.RaiseFormat"/>), that segment's file is equally small, and the next segment has a quarter.
     /// </summary>
     public bool StartsSmall { get; init; }
 
     /// <summary>
     /// Whether the log reserves about a quarter of <see cref="SegmentBytes"/> in placeholder files when the disk is filling, and continues
-    /// in small segments. The reserve lets it be opened again on a full disk. It needs format 4.
+    /// in small segments. The reserve lets the log be opened again on a full disk. Requires folder format 4 or later.
     /// </summary>
     public bool KeepsBallast { get; init; }
 
@@ -26,7 +26,7 @@ public sealed record LogOptions
 
     /// <summary>
     /// Whether a log opens although its newest segments are missing. They then count as <see cref="RecoveryReport.LostBatches"/>, and
-    /// cannot be put back. Only folders from format 5 on show this loss.
+    /// cannot be put back. This loss can be detected only in folders of format 5 or later.
     /// </summary>
     public bool AllowsMissingTail { get; init; }
 

@@ -4,8 +4,9 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Frees disk space: it deletes segments that no group needs, and copies the data of idle groups to the end of the log. Must be used on the
-/// log's thread, except that <see cref="RunReclaim"/> can run on another thread.
+/// Frees disk space: it deletes segments that no group needs, and copies the data of idle groups to the end of the log. A batch is one
+/// write and sync. Ballast files are placeholders that reserve disk space. To recycle is to copy the needed entries out of old segments on
+/// a full disk. Must be used on the log's thread, except that <see cref="RunReclaim"/> can run on another thread.
 /// </summary>
 /// <remarks>
 /// A segment is deleted only if it has no needed entry, the batch that made its last entry unneeded is durable, and the state file has the
@@ -79,7 +80,10 @@ public sealed class LogRoom
     public bool AwaitsSegment =>
         Space != LogSpace.Enough && _tail.NextBytes == 0 && (_recycling.IsRunning || ReserveBytes < _segmentBytes / 4);
 
-    /// <summary>About how much the largest snapshot would write now. With <see cref="LogOptions.KeepsBallast"/>, room is kept for it.</summary>
+    /// <summary>
+    /// The estimated size in bytes of the largest snapshot, if it were written now. With <see cref="LogOptions.KeepsBallast"/>, room is
+    /// kept for it.
+    /// </summary>
     public long SnapshotBytes
     {
         get => _maker.ForState.SnapshotBytes;
@@ -93,7 +97,7 @@ public sealed class LogRoom
         set => _maker.ForState.GrowthBytes = value;
     }
 
-    /// <summary>Whether a snapshot is being written, or disk space is reserved for a large one.</summary>
+    /// <summary>Whether a snapshot is being written, or disk space is reserved for one that is larger than a segment.</summary>
     public bool ExpectsSnapshot => _maker.ForState.IsInUse || _maker.ForState.Bytes > 0;
 
     private bool CanRecycle => Space != LogSpace.Enough && _segments.Oldest != _stuck && (_recycling.IsRunning || _recycling.CanFreeAll());
@@ -114,11 +118,14 @@ public sealed class LogRoom
     /// next segment.
     /// </summary>
     /// <param name="bytes">About how large that file is.</param>
-    /// <returns>False if the room is too small, or in use.</returns>
+    /// <returns>False if too little space can be freed, or if that space is already lent or in use.</returns>
     /// <exception cref="LogFailedException">The disk failed.</exception>
     public bool TryLend(long bytes) => !(_recycling.IsRunning && _tail.NextBytes > 0) && _tail.TryLend(bytes);
 
-    /// <summary>On a full disk, takes a step towards more room in the log. Call it between flushes, when nothing can be reclaimed.</summary>
+    /// <summary>
+    /// On a full disk, copies some needed entries out of the oldest segment, or moves on to the next segment, so that the oldest can be
+    /// freed later. Call it between flushes, when nothing can be reclaimed.
+    /// </summary>
     /// <param name="bytesMax">The approximate limit on the copied bytes.</param>
     /// <returns>Whether it has added to the open batch, which should then be flushed.</returns>
     /// <exception cref="LogFailedException">The log has stopped.</exception>
@@ -180,8 +187,8 @@ public sealed class LogRoom
     public bool CanReclaim => IsFree(_segments.Oldest);
 
     /// <summary>
-    /// Whether the oldest segment is mostly unused, or the log <see cref="IsOversized"/>. Then <see cref="MoveOldest"/> frees room. Groups
-    /// that write little need old segments that others no longer need, and each start leaves a nearly empty segment.
+    /// Whether the oldest segment is mostly unused, or the log <see cref="IsOversized"/>. Then <see cref="MoveOldest"/> frees room. This
+    /// happens because a group that writes little keeps old segments alive, and because each start leaves a nearly empty segment.
     /// </summary>
     public bool IsSparse =>
         _segments.Count >= 2
@@ -207,8 +214,8 @@ public sealed class LogRoom
 
     /// <summary>
     /// Frees segments that no group needs any more. Call it between flushes, after compactions. It syncs a few times if it can free
-    /// something. To continue in the meantime, use <see cref="BeginReclaim"/>, <see cref="RunReclaim"/> on another thread, and <see
-    /// cref="EndReclaim"/>. They replace a flush.
+    /// something. To continue in the meantime, use <see cref="BeginReclaim"/>, <see cref="RunReclaim"/> on another thread, and
+    /// <see cref="EndReclaim"/>. No flush may run from the first of these calls to the last.
     /// </summary>
     /// <returns>How many segments were freed.</returns>
     /// <exception cref="DiskFullException">
@@ -264,7 +271,7 @@ public sealed class LogRoom
 
         if (Space != LogSpace.Enough && (_hasLastReclaimFailed || _groups.Any(static group => !group.HasSlots)))
         {
-            // The state file grows when a group gets its first slots, so a ballast file is deleted to make room.
+            // The state file grows when a group is saved in it for the first time, so a ballast file is deleted to make room.
             _tail.ReleaseBallast();
         }
 

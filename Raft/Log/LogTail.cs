@@ -6,7 +6,8 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// The end of the log: the current segment, the open batch, and the batch that is being written. Must be used on the log's thread, except
-/// that <see cref="RunFlush"/> can run on another thread.
+/// that <see cref="RunFlush"/> can run on another thread. A batch is the records of one write and sync. Ballast files are placeholders that
+/// reserve disk space.
 /// </summary>
 /// <remarks>
 /// Invariants: batches have consecutive numbers, and each lies within one segment. Those up to <see cref="Durable"/> are on disk, and
@@ -60,7 +61,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>The number of the last batch that is on disk.</summary>
     public ulong Durable { get; private set; }
 
-    /// <summary>The low half of the open batch's number.</summary>
+    /// <summary>The low 32 bits of the open batch's number.</summary>
     public uint BatchNumber => _building.BatchNumber;
 
     /// <summary>Bytes in the open batch, without padding.</summary>
@@ -70,7 +71,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     public bool IsFlushing => _flushPhase != FlushPhase.Idle;
 
     /// <summary>
-    /// Whether there is room for the next segment, and for one after it: a log that is opened again on a full disk needs the next one.
+    /// Whether there is room for the next segment, and for one after it. The extra one is needed because each start of the log begins a new
+    /// segment, even on a full disk.
     /// </summary>
     public LogSpace Space =>
         (!IsPastBeginning && !_beganShort) || (!maker.IsShort && !_isNextShrunk && FreeBytes >= options.SegmentBytes - maker.BallastBytes)
@@ -139,7 +141,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     public void Leave() => OpenBatch(0, leaves: true);
 
     /// <summary>
-    /// Whether the existing segments plus <c>room</c> bytes are too little space to keep recycling with full-size segments.
+    /// Whether the existing segments plus <c>room</c> bytes are too little space to use full-size segments and still copy needed entries
+    /// out of old ones.
     /// </summary>
     public bool IsTight(long room) =>
         sizes.KeepsBallast
@@ -168,7 +171,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         SealOpenBatch();
         _flushingThrough = _sequence - 1;
 
-        // Recovery takes a gap in the batch numbers for lost data.
+        // Batch numbers must be consecutive, because recovery treats a gap as lost data.
         Invariant.Check(_building.Batches[0].Sequence == Durable + 1 && _building.Batches[^1].Sequence == _flushingThrough);
         (_building, _flushing) = (_flushing, _building);
         _flushPhase = FlushPhase.Closed;
@@ -332,7 +335,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         maker.ForState.Adjust(segments, next, ballast);
     }
 
-    /// <summary>Adapts the ballast and the next segment to the room on the disk.</summary>
+    /// <summary>
+    /// Creates the ballast files if the disk is filling, and deletes the prepared next segment if its space is needed or a larger one now
+    /// fits.
+    /// </summary>
     private void DivideRoom()
     {
         if (NeedsBallast && FreeBytes > options.SegmentBytes / 2 && (!IsScarce || NextBytes == sizes.Full))
@@ -390,9 +396,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
         maker.Throttle(hasTime: !IsScarce && _position < Active.Bytes / 4 * 3);
 
-        // The next segment is normally prepared once an eighth of this one is used. It is due at once if space is scarce, because a full
-        // disk admits no entries that would reach that mark. It is also due if the last one was discarded, whose lack would look like a
-        // full disk.
+        // The next segment is normally prepared once an eighth of this one is used. If space is scarce, it is prepared at once, because on
+        // a full disk the log accepts too few entries to reach that mark. It is also prepared at once after the previous attempt was
+        // discarded, because a missing next segment would look like a full disk.
         var isDue = IsPastBeginning || IsScarce || maker.IsShort || Space != LogSpace.Enough;
         if (isDue && !maker.IsBusy && !_isLending && !YieldsToSnapshot)
         {

@@ -23,8 +23,8 @@ public sealed record LogTerms(LogIndex Compacted, LogIndex Commit, IReadOnlyList
         Ranges.Any(range => range.Last >= index && (range.Term < term || (range.Term > term && range.First <= index)));
 
     /// <summary>
-    /// Merges the terms that another log knows, for the prefix that both logs share. That prefix reaches up to the last entry that both are
-    /// known to have, or that both have committed.
+    /// Adds the terms that another log knows, but only for the prefix that both logs share. That prefix reaches up to the last entry that
+    /// both are known to have, or that both have committed.
     /// </summary>
     internal LogTerms With(LogTerms other)
     {

@@ -1,6 +1,6 @@
 namespace Wetware.Raft.Log;
 
-/// <summary>Names the file of a part, and says what it must contain.</summary>
+/// <summary>Identifies a part, which is an immutable data file that snapshots share, and says what it must contain.</summary>
 /// <param name="Number">The number of the file.</param>
 /// <param name="Bytes">Its length.</param>
 /// <param name="Checksum">CRC-32C of its content.</param>

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// The positions of a group's entries: a ring of pages. Appending at the end and compacting at the start reuse the same pages, and growing
-/// never copies positions.
+/// The disk positions of a group's entries, in a ring of fixed-size arrays (pages). Appending at the end and compacting at the start reuse
+/// the same pages, and growing never copies positions.
 /// </summary>
 internal sealed class PositionIndex(PositionPages spares)
 {

@@ -1,6 +1,6 @@
 namespace Wetware.Raft.Log;
 
-/// <summary>Unused pages of positions, shared by all groups of a log.</summary>
+/// <summary>A pool of unused pages (fixed-size arrays of entry positions), shared by all groups of a log.</summary>
 internal sealed class PositionPages
 {
     /// <summary>Positions in a page. A page has 12 KiB: small enough for an idle group, and large enough that new ones are rare.</summary>

@@ -1,6 +1,6 @@
 namespace Wetware.Raft.Log;
 
-/// <summary>The result of opening a data folder.</summary>
+/// <summary>The result of opening a data folder. A batch is the records of one write and sync.</summary>
 public sealed record RecoveryReport
 {
     /// <summary>Whether the folder is new. A node with a known id must then join again as a learner.</summary>
@@ -24,7 +24,10 @@ public sealed record RecoveryReport
     /// <summary>Records of acknowledged batches that are damaged.</summary>
     public long DamagedRecords { get; init; }
 
-    /// <summary>Damaged or torn slots of the state file. They were written again from their second copies.</summary>
+    /// <summary>
+    /// Damaged or half-written slots of the state file, which holds each group's term, vote and first index. They were written again from
+    /// their second copies.
+    /// </summary>
     public int DamagedSlots { get; init; }
 
     /// <summary>Acknowledged batches that are lost completely. All groups may then have lost entries after their commit index.</summary>

@@ -3,9 +3,9 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Plans how a log frees space on a full disk. Small batches are mostly padding, so old segments hold few needed bytes, but only the oldest
-/// segment can be freed. A pass therefore copies the needed entries of one segment after another to the end of the log. The space of each
-/// freed segment receives the entries of the next.
+/// Plans how a log frees space on a full disk. Small batches (writes) are mostly padding, so old segments hold few needed bytes, but only
+/// the oldest segment can be freed. A pass therefore copies the needed entries of one segment after another to the end of the log. The
+/// space of each freed segment receives the entries of the next.
 /// </summary>
 internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSizes sizes, SegmentUses uses)
 {
@@ -15,7 +15,7 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
 
     public bool IsRunning => _through > 0;
 
-    /// <summary>What a pass leaves free for the commands that continue meanwhile.</summary>
+    /// <summary>The bytes that a pass leaves free for the entries that are appended while it runs.</summary>
     private int MarginBytes => sizes.Smallest / 4 * 3;
 
     /// <summary>
@@ -87,7 +87,7 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
                 break;
             }
 
-            // A segment in which parts lie leaves the log, but stays on the disk.
+            // If snapshot data refers to bytes of this segment, its file stays on the disk after it leaves the log, so it frees no space.
             var isRetained = uses.Contains(segment.Number);
             room += (isRetained ? 0 : segment.Bytes) - live;
             gain += isRetained ? -live : GarbageOf(segment) - segment.SlackBytes;

@@ -35,7 +35,7 @@ internal sealed class Replayer(WriteAheadLog log) : IRecordSink
         _group = log.Group(id);
         if (_lostUntil > 0 && log.Groups.Count > known)
         {
-            // The group's first records were in the lost batches.
+            // This group is first seen after some batches were lost, and it may have had records in them.
             _group.ReplayHole(_lostUntil, _lostUntil);
         }
     }

@@ -3,7 +3,7 @@ using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>A segment file in use.</summary>
+/// <summary>A segment file in use. The write-ahead log is a chain of these files, and a batch is one write to it.</summary>
 internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDisposable
 {
     public ulong Number { get; } = number;
@@ -18,7 +18,10 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
     /// <summary>Whether the file has a hole after <see cref="Bytes"/>, up to the full size of a segment.</summary>
     public bool IsPadded { get; set; }
 
-    /// <summary>The segment to seal after the first batch of this one; null if there is none, or once that is done.</summary>
+    /// <summary>
+    /// The previous segment, to be marked as not being the last once this one's first batch is on disk; null if there is none, or once that
+    /// is done.
+    /// </summary>
     public Segment? Unsealed { get; set; }
 
     public uint Salt { get; } = SegmentHeader.Salt(number, incarnation);

@@ -4,7 +4,7 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Reads whole segments into memory. While one is processed, the next one is read, so that disk and processor work at the same time. The
-/// newest is read first, while the chain is searched, and kept until its turn.
+/// newest segment is read first, to find the chain of segments, and stays in memory until it is replayed.
 /// </summary>
 internal sealed class SegmentLoader(IFileSystem files)
 {
@@ -15,7 +15,7 @@ internal sealed class SegmentLoader(IFileSystem files)
     private byte[]? _loading;
 
     /// <summary>Reads the first bytes of a segment.</summary>
-    /// <exception cref="ShortReadException">There is less.</exception>
+    /// <exception cref="ShortReadException">The file is too short.</exception>
     public Span<byte> Peek(IFile file, ulong number, int bytes)
     {
         var start = new byte[bytes];
@@ -54,7 +54,7 @@ internal sealed class SegmentLoader(IFileSystem files)
     }
 
     /// <summary>Waits for the segment that is being read. The caller must return the memory.</summary>
-    /// <exception cref="ShortReadException">There is less.</exception>
+    /// <exception cref="ShortReadException">The file is too short.</exception>
     public byte[] Take()
     {
         var work = _work!;

@@ -5,7 +5,8 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Prepares the next segment while the current one fills: it reserves the file, writes zeros and the header, syncs and renames it. A sync
-/// is several times faster if the file system has already allocated the blocks.
+/// is several times faster if the file system has already allocated the blocks. Ballast files are placeholders that reserve disk space, and
+/// that are deleted when the disk is full.
 /// </summary>
 internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, SegmentSizes sizes, int sectorBytes)
 {
@@ -43,7 +44,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <summary>The size of the last requested segment.</summary>
     public int Bytes => _bytes;
 
-    /// <summary>The room of the file that the next full segment will reuse.</summary>
+    /// <summary>The size of the unused segment file that the next full-size segment will reuse; 0 if there is none.</summary>
     public int SpareBytes => _spares.Count > 0 ? sizes.Full : 0;
 
     /// <summary>The ballast file that is deleted to make room for a small snapshot.</summary>
@@ -52,14 +53,15 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <summary>The disk space that is reserved for a snapshot larger than a segment.</summary>
     public SnapshotBallast ForState { get; } = new(files, sizes);
 
-    /// <summary>The room that the ballast for a start and a small snapshot holds.</summary>
+    /// <summary>The total size of the two ballast files: one for a restart and one for a small snapshot.</summary>
     public int BallastBytes => _forStart.Bytes + _forLoan.Bytes;
 
     /// <summary>Whether the ballast file exists that lets the log be opened again on a full disk.</summary>
     public bool HasBallast => _forStart.Bytes > 0;
 
     /// <summary>
-    /// Sets whether the next segment is not needed soon. Then its zeros are written slowly, so that they do not delay the log's syncs.
+    /// Sets whether there is time before the next segment is needed. If so, its zeros are written slowly, so that they do not delay the
+    /// log's syncs.
     /// </summary>
     public void Throttle(bool hasTime) => _isThrottled = hasTime;
 
@@ -118,7 +120,8 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <param name="bytes">Its size.</param>
     /// <param name="isForBulk">Whether its batches will be so large that writing zeros first costs more than it saves.</param>
     /// <param name="holdsBallast">
-    /// Whether missing ballast files are created too: the one for a restart before the segment, the one for snapshots after it.
+    /// Whether missing ballast files are created too: the file for a restart is created before the segment, and the file for snapshots
+    /// after the segment.
     /// </param>
     public void Start(ulong number, int bytes, bool isForBulk = false, bool holdsBallast = false)
     {
@@ -141,7 +144,9 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         });
     }
 
-    /// <summary>Waits for the prepared segment and returns it. It is made anew if it has less than <paramref name="bytes"/>.</summary>
+    /// <summary>
+    /// Waits for the prepared segment and returns it. A new one is made if the prepared one is smaller than <paramref name="bytes"/>.
+    /// </summary>
     /// <exception cref="DiskFullException">There is no room. Another call tries again.</exception>
     /// <param name="number">Its number.</param>
     /// <param name="bytes">Its least size.</param>

@@ -22,7 +22,7 @@ internal static class SegmentRecords
         }
         catch (IOException)
         {
-            // The entry stays unknown.
+            // The entry stays marked as unreadable.
             return false;
         }
     }
@@ -52,7 +52,9 @@ internal static class SegmentRecords
             : null;
     }
 
-    /// <summary>Overwrites the payload of a record in the file, if the record is intact with it. Returns whether it has.</summary>
+    /// <summary>
+    /// Overwrites the payload of a record in the file, if the new payload matches the record's checksum. Returns whether it was written.
+    /// </summary>
     public static bool TryRestore(Segment segment, in EntryPosition position, ReadOnlySpan<byte> payload)
     {
         if (payload.Length != position.Length)
@@ -77,7 +79,7 @@ internal static class SegmentRecords
         }
         catch (IOException)
         {
-            // The entry stays unknown.
+            // The entry stays marked as unreadable.
             return false;
         }
     }
@@ -105,7 +107,7 @@ internal static class SegmentRecords
         }
         catch (IOException)
         {
-            // An unreadable sector counts as damage. The entry becomes unknown, and peers have it.
+            // An unreadable sector counts as damage. The entry must then be fetched from a peer.
             return false;
         }
 

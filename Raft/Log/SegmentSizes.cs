@@ -1,9 +1,9 @@
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// The sizes of the segments of a log. A young log has a segment of a sixteenth of the full size, and then one of a quarter. Formats before
-/// <see cref="FormatMin"/> require every file to have the full length. A new folder has such a format until its owner raises it, so its
-/// first segment is padded with a hole until then.
+/// The sizes of the segments of a log. A new log can begin with a segment of a sixteenth of the full size, and then one of a quarter.
+/// Formats before <see cref="FormatMin"/> require every file to have the full length. A new folder has such a format until its owner raises
+/// it, so its first segment is padded with a hole until then.
 /// </summary>
 internal sealed class SegmentSizes(LogOptions options)
 {
@@ -13,8 +13,8 @@ internal sealed class SegmentSizes(LogOptions options)
     private const int Growth = 4;
 
     /// <summary>
-    /// The full segments that a disk must have room for before a small one is made. On a full disk, the rest of the current segment is the
-    /// reserve for commands that remove data.
+    /// A log starts with small segments only if the disk has room for this many full ones. On a full disk, the rest of the current segment
+    /// is the reserve for commands that remove data, so it must not be small.
     /// </summary>
     private const int AmpleSegments = 16;
 
@@ -38,8 +38,8 @@ internal sealed class SegmentSizes(LogOptions options)
     public int Smallest => Full / Growth / Growth;
 
     /// <summary>
-    /// The size of the ballast file for a restart. Together with the other ballast, it frees room for a medium segment, into which a start
-    /// can copy a large last batch.
+    /// The size of the ballast file (a placeholder that reserves disk space) for a restart. Deleting both ballast files frees room for a
+    /// quarter-size segment, into which a start can copy a large last batch.
     /// </summary>
     public int StartBallastBytes => (Growth - 1) * Smallest;
 

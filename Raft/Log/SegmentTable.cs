@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>The segments in use, found by the low half of their number.</summary>
+/// <summary>The segments in use, found by the low 32 bits of their number.</summary>
 internal sealed class SegmentTable
 {
     private readonly Queue<Segment> _inOrder = new();
@@ -18,7 +18,8 @@ internal sealed class SegmentTable
     public Segment? Newest { get; private set; }
 
     /// <summary>
-    /// All segments, the oldest first. Callers must not change the queue. It is no interface, whose enumerator would allocate.
+    /// All segments, the oldest first. Callers must not change the queue. The type is concrete because enumerating an interface would
+    /// allocate.
     /// </summary>
     public Queue<Segment> All => _inOrder;
 

@@ -10,7 +10,8 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
     private const string Purpose = "state-";
 
     /// <summary>
-    /// Placeholder files for each full segment of reserved space. One call of <see cref="Adjust"/> creates at most so many.
+    /// The number of placeholder files that together have the size of a full segment. One call of <see cref="Adjust"/> creates at most so
+    /// many.
     /// </summary>
     private const int PiecesPerSegment = 4;
 
@@ -30,7 +31,8 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
     public long Bytes => HeldBytes + WithheldBytes;
 
     /// <summary>
-    /// Whether the snapshot only fits if the prepared next segment is deleted, and the log has two full segments without that one.
+    /// Whether the prepared next segment should be deleted: the snapshot does not fit otherwise, and the log's other segments already add
+    /// up to two full ones.
     /// </summary>
     public bool IsShort { get; private set; }
 
@@ -94,7 +96,7 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
         var leaving = segments.All.SkipLast(1).TakeWhile(static one => one.Live == 0).Sum(static one => (long)one.Bytes);
         if (unwritten - HeldBytes - nextBytes - leaving > free)
         {
-            // No snapshot fits anyway, so the log needs all room to recycle its segments.
+            // No snapshot fits anyway, so leave all space to the log, which needs it to copy entries out of old segments.
             GiveUp();
             return;
         }

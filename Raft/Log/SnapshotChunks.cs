@@ -4,7 +4,10 @@ using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>Reads and verifies the chunks in a snapshot's own file. Not safe for concurrent use.</summary>
+/// <summary>
+/// Reads and verifies the checksummed chunks in a snapshot's own file, as opposed to the shared data files (parts) that it refers to. Not
+/// safe for concurrent use.
+/// </summary>
 /// <param name="file">The file, which the caller closes.</param>
 /// <param name="name">Its name in messages.</param>
 /// <param name="header">Its header.</param>
@@ -59,7 +62,7 @@ internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader hea
     }
 
     /// <summary>Reads from a position to the end of its chunk at most, and compares no checksum.</summary>
-    /// <returns>The number of bytes; 0 if the file lacks them.</returns>
+    /// <returns>The number of bytes; 0 if the file is too short or the sector is unreadable.</returns>
     public int ReadUnverified(long position, Span<byte> destination)
     {
         var (chunk, skip) = Math.DivRem(position, LogLimits.SnapshotChunkBytes);

@@ -5,7 +5,7 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// A backup: copies of the snapshot files of all groups, one after another, group 1 last. A <see cref="BackupAttachment"/> can precede
+/// A backup: copies of the snapshot files of all Raft groups, one after another, group 1 last. A <see cref="BackupAttachment"/> can precede
 /// them. Checksums cover all of it.
 /// </summary>
 public sealed class SnapshotFile : IDisposable
@@ -109,7 +109,7 @@ public sealed class SnapshotFile : IDisposable
             : throw new LogFormatException($"{path} is not a backup");
     }
 
-    /// <summary>A file without its start, for reading.</summary>
+    /// <summary>A read-only view of a file from an offset on.</summary>
     private sealed class Tail(IFile all, long from) : IFile
     {
         public long Length => all.Length - from;

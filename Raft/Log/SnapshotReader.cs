@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Reads a complete snapshot chunk by chunk. It continues to work if the snapshot is replaced. Can be used on any thread, but not
-/// concurrently.
+/// concurrently. Ranges of its data may be in parts: immutable files that snapshots share.
 /// </summary>
 public sealed class SnapshotReader : IDisposable
 {
@@ -32,7 +32,7 @@ public sealed class SnapshotReader : IDisposable
     /// <summary>The size of the data and their checksum.</summary>
     public SnapshotReference Reference => new(_header.DataBytes, _header.DataChecksum);
 
-    /// <summary>The folder of its store; null for a file elsewhere.</summary>
+    /// <summary>The data folder that contains the snapshot; null for a file elsewhere, such as a backup.</summary>
     internal IFileSystem? Folder { get; init; }
 
     /// <summary>The group whose state it is.</summary>
@@ -46,7 +46,7 @@ public sealed class SnapshotReader : IDisposable
 
     private long ChunkCount => (Reference.Bytes + LogLimits.SnapshotChunkBytes - 1) / LogLimits.SnapshotChunkBytes;
 
-    /// <summary>Reads bytes of a single file that contains the whole snapshot, also its parts.</summary>
+    /// <summary>Reads the snapshot as if it were one self-contained file, with the data of its parts included.</summary>
     /// <returns>The number of bytes read. Less than requested only at the end.</returns>
     /// <exception cref="LogFormatException">The snapshot is damaged.</exception>
     public int ReadFile(Span<byte> destination, long offset)
@@ -134,7 +134,10 @@ public sealed class SnapshotReader : IDisposable
 
     /// <summary>Verifies the next chunk of the snapshot's own file, and with the first one its header. Parts are left out.</summary>
     /// <param name="position">The sum of the results of the earlier calls.</param>
-    /// <returns>The number of verified bytes; 0 at the end, or once the snapshot is deleted, because a reader keeps its room.</returns>
+    /// <returns>
+    /// The number of verified bytes; 0 at the end. Also 0 once the snapshot is deleted, because an open reader keeps its disk space from
+    /// being freed.
+    /// </returns>
     /// <exception cref="LogFormatException">They are damaged.</exception>
     public int VerifyOwn(long position)
     {
@@ -165,7 +168,7 @@ public sealed class SnapshotReader : IDisposable
         return bytes;
     }
 
-    /// <summary>The single file from an offset to the end of its header or chunk.</summary>
+    /// <summary>The bytes of the self-contained file, from an offset to the end of the header or chunk that contains it.</summary>
     private ReadOnlySpan<byte> FileFrom(long offset)
     {
         if (offset < SnapshotHeader.Bytes)

@@ -16,7 +16,7 @@ public sealed class SnapshotStore
     internal SnapshotStore(IFileSystem files, SnapshotBallast? ballast = null) =>
         (_files, _ballast, Parts) = (files, ballast, new PartStore(files));
 
-    /// <summary>The files to which snapshots can refer. Safe for concurrent use.</summary>
+    /// <summary>The immutable data files (parts) that snapshots refer to and share. Safe for concurrent use.</summary>
     public PartStore Parts { get; }
 
     private readonly record struct Stored(
@@ -116,8 +116,8 @@ public sealed class SnapshotStore
     }
 
     /// <summary>
-    /// Corrects single flipped bits in the file of a complete snapshot, one for each chunk. A last resort if no other copy exists, because
-    /// larger damage is rarely taken for one bit: the caller must check the content.
+    /// Corrects single flipped bits in the file of a complete snapshot, one for each chunk. Use it only if no other copy exists. In rare
+    /// cases, larger damage looks like one flipped bit, so the caller must check the content.
     /// </summary>
     /// <returns>Whether a bit was corrected.</returns>
     public bool CorrectBits(GroupId group, Snapshot snapshot)
@@ -177,7 +177,7 @@ public sealed class SnapshotStore
     internal void Completed(GroupId group, Snapshot snapshot)
     {
         var (index, term, _) = snapshot.Metadata;
-        // Another writer may have started to store the same snapshot again. It keeps the file until it has ended.
+        // Another writer may have started to store the same snapshot again. That writer's entry stays until it has finished.
         _stored.RemoveAll(s => s.Group == group && s.Index == index && s.Term == term && s.Writer is not { IsOpen: true });
         _stored.Add(new(group, index, term, IsPartial: false, snapshot));
     }

@@ -73,7 +73,7 @@ public sealed class SnapshotWriter : IDisposable
     public uint Checksum { get; private set; }
 
     /// <summary>Appends data.</summary>
-    /// <exception cref="DiskFullException">There is no room. The stored part remains, and writing can continue later.</exception>
+    /// <exception cref="DiskFullException">There is no room. The data stored so far remains, and writing can continue later.</exception>
     public void Write(ReadOnlySpan<byte> data)
     {
         Invariant.Check(!_isDone);
@@ -131,7 +131,7 @@ public sealed class SnapshotWriter : IDisposable
         if (header.PartCount > 0)
         {
             Write(_table.Encode());
-            // The names of the parts must be on disk before that of the snapshot.
+            // The file names of the parts (shared data files that the snapshot refers to) must be durable before the snapshot's name is.
             _files.SyncFolder();
         }
 
@@ -153,7 +153,8 @@ public sealed class SnapshotWriter : IDisposable
     }
 
     /// <summary>
-    /// Discards the stored part, because it differs from the sender's. The next writer of the same snapshot starts from the beginning.
+    /// Discards the data stored so far, because it differs from the sender's. The next writer of the same snapshot starts from the
+    /// beginning.
     /// </summary>
     public void Discard()
     {

@@ -3,7 +3,8 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// The file with each group's hard state and first index as of the last checkpoint. A group has a pair of slots, in separate sectors.
+/// The file with each group's hard state and first index as they were when log segments were last deleted. A group has a pair of slots, in
+/// separate sectors.
 /// </summary>
 internal sealed class StateFile : IDisposable
 {
@@ -97,8 +98,8 @@ internal sealed class StateFile : IDisposable
     public void Sync() => _file.Sync();
 
     /// <summary>
-    /// Rewrites and syncs the slots that were read at the start. After a failed sync, a slot may be readable but not on disk, and segments
-    /// may only be deleted on the word of a durable slot. In each pair, the slot that recovery did not use is written first.
+    /// Rewrites and syncs the slots that were read at the start. After a failed sync, a slot may be readable but not on disk, and a segment
+    /// may be deleted only if a durable slot says that it is unneeded. In each pair, the slot that recovery did not use is written first.
     /// </summary>
     public void WriteAgain(List<(int Pair, StateSlot Slot)> slots)
     {

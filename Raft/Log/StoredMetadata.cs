@@ -1,6 +1,9 @@
 namespace Wetware.Raft.Log;
 
-/// <summary>A piece of a log's metadata, which any thread can verify while the log goes on. The open log has a copy in memory.</summary>
+/// <summary>
+/// A piece of a log's metadata, which any thread can verify while the log goes on. The open log has a copy in memory. Damage is repaired
+/// from that copy.
+/// </summary>
 public sealed class StoredMetadata
 {
     private readonly DiskHealth _health;
@@ -13,7 +16,10 @@ public sealed class StoredMetadata
     /// <summary>What it is, for people.</summary>
     public string Name { get; }
 
-    /// <summary>Reads it. A concurrent write can look like damage, so <see cref="Repair"/> reads it again.</summary>
+    /// <summary>
+    /// Reads the metadata from the disk, and returns whether it is damaged. A concurrent write can look like damage, so
+    /// <see cref="Repair"/> reads it again.
+    /// </summary>
     public bool IsDamaged()
     {
         try
@@ -33,8 +39,8 @@ public sealed class StoredMetadata
     }
 
     /// <summary>
-    /// Writes it again if it is damaged. A vote is durable after the next flush. Must be called on the log's thread, and not during
-    /// <see cref="WriteAheadLog.RaiseFormat"/>.
+    /// Writes the metadata again if it is damaged. A vote is durable after the next flush. Must be called on the log's thread, and not
+    /// during <see cref="WriteAheadLog.RaiseFormat"/>.
     /// </summary>
     /// <returns>False if it is intact, or if the log is replacing it.</returns>
     /// <exception cref="DiskFullException">There is no room. The log continues.</exception>

@@ -5,8 +5,9 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// The write-ahead log that all Raft groups of a node share. It consists of segments with records, and needs one write and one sync per
-/// batch. One thread owns it and calls everything, except that <see cref="RunFlush"/> can run on another thread.
+/// The write-ahead log that all Raft groups of a node share. It consists of segment files with records. The records appended since the last
+/// flush are the open batch, which takes one write and one sync. One thread owns it and calls everything, except that
+/// <see cref="RunFlush"/> can run on another thread.
 /// </summary>
 /// <remarks>
 /// A turn of the owner: append entries and hard states through <see cref="Group"/>, then <see cref="Commit"/>. To continue collecting the
@@ -49,7 +50,10 @@ public sealed class WriteAheadLog : IDisposable
         _metadata = new(files, options, sizes, state, Room, _health);
     }
 
-    /// <summary>The owner of the data folder. <see cref="LogIdentity.Incarnation"/> is the folder's own.</summary>
+    /// <summary>
+    /// The owner of the data folder. <see cref="LogIdentity.Incarnation"/> is the random number that was stored when the folder was
+    /// created.
+    /// </summary>
     public LogIdentity Identity => _options.Identity;
 
     /// <summary>The format number of the data folder.</summary>
@@ -146,7 +150,10 @@ public sealed class WriteAheadLog : IDisposable
         _metadata.RaiseFormat(format);
     }
 
-    /// <summary>What a start needs beside entries and snapshots: the identity file, the state file, and the last votes.</summary>
+    /// <summary>
+    /// Lists, for verification, what opening the log needs besides entries and snapshots: the identity file, the state file, and the last
+    /// votes.
+    /// </summary>
     public IReadOnlyList<StoredMetadata> LocateMetadata() => [.. _metadata.Locate(Groups, _tail.Durable)];
 
     /// <summary>The part of the log that belongs to a group. Created at the first call.</summary>
@@ -282,12 +289,14 @@ public sealed class WriteAheadLog : IDisposable
     internal bool TryRead(GroupId group, LogIndex index, in EntryPosition position, out Entry entry, byte[]? buffer = null) =>
         SegmentRecords.TryRead(_segments[position.Segment], group, index, position, out entry, buffer);
 
-    /// <summary>Adds a segment file that the chain does not need, for reuse.</summary>
+    /// <summary>
+    /// Offers a segment file that is no longer part of the log for reuse. The file is deleted if it is not wanted or enough are kept.
+    /// </summary>
     internal void Reuse(string name, bool isWanted) => _maker.Reuse(name, isWanted);
 
     /// <summary>
     /// Starts the first segment of this run, writes the given records of the last batch to it again, and syncs. Called once, after the
-    /// replay. The segment is linked to the place before the original batch.
+    /// replay. The segment's link to its predecessor points just before the original batch, so that the copy replaces the original.
     /// </summary>
     internal void Start(ulong number, ulong sequence, ulong previous, int end, int bytes, ReadOnlySpan<byte> records)
     {

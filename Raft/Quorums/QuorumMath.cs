@@ -1,8 +1,8 @@
 namespace Wetware.Raft.Quorums;
 
 /// <summary>
-/// Computes majorities of voters. A group without voters agrees to everything, so that the minimum over the halves of a joint configuration
-/// is right when one half is empty.
+/// Computes majorities of voters. A joint configuration needs a majority of both the old and the new voters. An empty set of voters agrees
+/// to everything, so the same calculation works when there are no old voters.
 /// </summary>
 internal static class QuorumMath
 {

@@ -226,7 +226,7 @@ internal sealed class ConfDraft
             }
         }
 
-        // An outgoing voter becomes a learner only when the outgoing half ends, so that no member has both roles.
+        // An old voter of a joint configuration becomes a learner only when the joint configuration ends, so that no member has both roles.
         (_outgoing.Contains(id) ? _learnersNext : _learners).Add(id);
         _members.Add(id);
         return null;

@@ -40,16 +40,16 @@ internal sealed class Progress(NodeId id, int inflightMessagesMax, ulong infligh
     /// <summary>Whether the member votes but receives no payloads.</summary>
     public bool IsWitness { get; set; }
 
-    /// <summary>Whether the member votes in the current configuration, or in its incoming half.</summary>
+    /// <summary>Whether the member votes in the current configuration, or among the new voters of a joint configuration.</summary>
     public bool IsIncoming { get; set; }
 
-    /// <summary>Whether the member votes in the outgoing half of a joint configuration.</summary>
+    /// <summary>Whether the member is among the old voters of a joint configuration.</summary>
     public bool IsOutgoing { get; set; }
 
     /// <summary>The member's vote in this node's candidacy; null if it has not answered. Only the first answer counts.</summary>
     public bool? Vote { get; set; }
 
-    /// <summary>The highest heartbeat round that the member has answered in this term.</summary>
+    /// <summary>The highest heartbeat sequence number (round) that the member has answered in this term.</summary>
     public ulong AckedRound { get; private set; }
 
     /// <summary>The appends in flight to the member.</summary>
@@ -73,7 +73,9 @@ internal sealed class Progress(NodeId id, int inflightMessagesMax, ulong infligh
         (RecentActive, AckedRound, Vote, RepairsUpTo) = (false, 0, null, default);
     }
 
-    /// <summary>From any state: probe, starting after the snapshot if one was sent.</summary>
+    /// <summary>
+    /// Switches to sending one append at a time, until it is known where the logs agree. Starts after the snapshot if one was sent.
+    /// </summary>
     public void BecomeProbe()
     {
         var pending = State == ProgressState.Snapshot ? PendingSnapshot : LogIndex.Zero;
@@ -82,14 +84,16 @@ internal sealed class Progress(NodeId id, int inflightMessagesMax, ulong infligh
         SentCommit = Min(SentCommit, Next.Previous);
     }
 
-    /// <summary>From any state: pipeline, starting after the last entry that is known to agree.</summary>
+    /// <summary>
+    /// Switches to sending appends without waiting for their answers, starting after the last entry that is known to agree.
+    /// </summary>
     public void BecomeReplicate()
     {
         ResetState(ProgressState.Replicate);
         Next = Match.Next;
     }
 
-    /// <summary>From any state: wait until the snapshot at <paramref name="index"/> is installed.</summary>
+    /// <summary>Pauses appends until the snapshot at <paramref name="index"/> is installed.</summary>
     public void BecomeSnapshot(LogIndex index)
     {
         ResetState(ProgressState.Snapshot);

@@ -79,7 +79,7 @@ internal sealed class ProgressTracker
         return new(Math.Min(QuorumMath.Reached(incoming[..i]), QuorumMath.Reached(outgoing[..o])));
     }
 
-    /// <summary>The highest heartbeat round that a quorum has answered.</summary>
+    /// <summary>The highest heartbeat sequence number (round) that a quorum has answered.</summary>
     public ulong AckedRound()
     {
         Span<ulong> incoming = stackalloc ulong[_members.Length];
@@ -119,7 +119,7 @@ internal sealed class ProgressTracker
         }
     }
 
-    /// <summary>How this node's candidacy stands.</summary>
+    /// <summary>Whether this node's candidacy is won, lost or still pending.</summary>
     public VoteResult TallyVotes() => Tally(static member => member.Vote);
 
     /// <summary>Whether a quorum has been active since <see cref="Progress.RecentActive"/> was last cleared.</summary>

@@ -14,7 +14,9 @@ internal static partial class CachedReads
     private const int ResolveCached = 0x20;
     private const int NoWait = 8;
 
-    /// <summary>Returns whether it has filled the destination. Otherwise its content is undefined.</summary>
+    /// <summary>
+    /// Reads a range of a file from the kernel's cache. Returns whether the destination was filled; if not, its content is undefined.
+    /// </summary>
     public static unsafe bool TryRead(string path, long position, Span<byte> destination)
     {
         var architecture = RuntimeInformation.ProcessArchitecture;

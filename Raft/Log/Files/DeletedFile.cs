@@ -3,15 +3,17 @@ using Microsoft.Win32.SafeHandles;
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>
-/// Closes a large file that has no name any more. Its last close would free all its blocks at once, and a file system that discards them
-/// stalls every sync meanwhile. So it is truncated in steps, in the background.
+/// Closes a large file that has been deleted. Its last close would free all its blocks at once, and a file system that sends TRIM for them
+/// stalls every sync meanwhile. So the file is truncated in steps, in the background.
 /// </summary>
 internal static class DeletedFile
 {
     /// <summary>The minimum size of a file that is freed in the background.</summary>
     public const long LargeBytes = 4 << 20;
 
-    /// <summary>How many times more bytes a step may free than a throttled write may write. Freeing is about that much faster.</summary>
+    /// <summary>
+    /// One truncation step frees this many times the bytes of one throttled write, because freeing is about that much faster than writing.
+    /// </summary>
     private const int WritesPerStep = 4;
 
     /// <summary>The minimum size of a file whose close can take longer than a heartbeat, and so gets its own thread.</summary>

@@ -12,7 +12,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle?
     private bool _isDisposed;
     private FileLink? _link;
 
-    // The bytes that were written since the last pause.
+    // The bytes that were written since a throttled write last paused.
     private long _stepped;
 
     public long Length => RandomAccess.GetLength(handle);
@@ -86,7 +86,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle?
 
     public void Deallocate(long offset) => NativeDisk.PunchHole(handle, offset, Length - offset);
 
-    /// <summary>Whether a name leads to this file. It may have had another one when it was opened.</summary>
+    /// <summary>Whether a file name currently refers to this open file. The file may have been renamed since it was opened.</summary>
     public bool IsLinked(string folder, string name) => (_link?.Name == name ? _link : _link = new FileLink(handle, folder, name)).IsIntact;
 
     public void Dispose()

@@ -1,8 +1,8 @@
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>
-/// Gives the log's syncs priority over the other writes to its folder. A sync waits for all that the disk has taken before it. So while
-/// the log is busy, background work goes in small steps with a pause after each. Safe for concurrent use.
+/// Gives the log's syncs priority over the other writes to its folder. A sync waits for every write that the disk accepted before it. So
+/// while the log is busy, background work goes in small steps with a pause after each. Safe for concurrent use.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="hasRoom">Returns <see cref="HasRoom"/>.</param>
@@ -30,7 +30,7 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
     /// <summary>Whether the disk has so much free space that deleted files can be freed slowly.</summary>
     public bool HasRoom => hasRoom();
 
-    /// <summary>How much background work may write between two pauses; null for no limit.</summary>
+    /// <summary>How many bytes background work may write between two pauses; null for no limit, when the log is not busy.</summary>
     public int? StepBytes
     {
         get

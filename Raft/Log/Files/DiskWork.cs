@@ -3,7 +3,7 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Raft.Log.Files;
 
-/// <summary>Work on its own thread. It can block on the disk for a long time, which would block a thread of the pool.</summary>
+/// <summary>Runs disk work on a dedicated thread, because the work can block for too long to use the thread pool.</summary>
 internal sealed class DiskWork : IBackgroundWork
 {
     private readonly Thread _thread;

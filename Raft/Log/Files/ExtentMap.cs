@@ -6,7 +6,8 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>
-/// The file of a part whose bytes are mostly in one segment of the log. It has the other bytes, and says where the extents go between them.
+/// The map file of a part, which is an immutable piece of stored data that snapshots share. Most of the part's bytes are not copied: they
+/// are extents (byte ranges) of one log segment. The map holds the remaining bytes, and says where the extents go between them.
 /// </summary>
 /// <remarks>
 /// The file has two equal halves of whole sectors, so that one damaged sector loses nothing. A half has a checksum and the length of its
@@ -45,7 +46,10 @@ internal static class ExtentMap
         return 0;
     }
 
-    /// <summary>Writes the map of a part. Extents of other segments, and those that go back in this one, are copied.</summary>
+    /// <summary>
+    /// Writes the map of a part. An extent is copied into the map if it lies in another segment, or starts before the end of the previous
+    /// extent.
+    /// </summary>
     public static void Write(IFile file, ReadOnlySpan<byte> part, ReadOnlySpan<LogExtent> logged, ulong segment)
     {
         var buffer = ByteArrays.Rent(HeaderBytes + part.Length + ((logged.Length + 1) * PieceBytesMax) + LogLimits.SectorBytesDefault);
@@ -118,7 +122,7 @@ internal static class ExtentMap
     }
 
     /// <summary>Copies the bytes of the pieces into a range of the part, and lists the extents that fill the rest of that range.</summary>
-    /// <returns>Whether the pieces reach its end.</returns>
+    /// <returns>Whether the pieces cover the whole range.</returns>
     private static bool TryCopyOwn(ReadOnlySpan<byte> pieces, int position, Span<byte> destination, List<LogExtent> extents)
     {
         // The current position in the part, relative to the start of the requested range. It is negative before that range.
@@ -171,7 +175,9 @@ internal static class ExtentMap
         return (clipped, (int)Math.Clamp(start + length, 0, end) - clipped);
     }
 
-    /// <summary>Reads extents, neighbours together. Returns whether the segment has them all.</summary>
+    /// <summary>
+    /// Reads extents from the segment, with one read for those that lie close together. Returns false if the segment is too short.
+    /// </summary>
     private static bool TryGather(IFile segment, ReadOnlySpan<LogExtent> extents, Span<byte> destination)
     {
         var window = ByteArrays.Rent(extents.Length > 1 ? WindowBytesMax : 0);

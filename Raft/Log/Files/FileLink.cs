@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>
-/// The link from a path to an open file. On Linux, a check compares inode numbers with one system call, and allocates nothing. Elsewhere,
-/// it only finds out whether the path exists.
+/// Checks whether a path still refers to an open file. On Linux, a check compares inode numbers with one system call, and allocates
+/// nothing. Elsewhere, it only finds out whether the path exists.
 /// </summary>
 internal sealed unsafe partial class FileLink
 {
@@ -51,7 +51,7 @@ internal sealed unsafe partial class FileLink
         : InodeOf(CurrentFolder, _nativePath, 0) is var found and not 0 ? found == _inode
         : Marshal.GetLastPInvokeError() == AccessDenied || File.Exists(_path);
 
-    /// <summary>Whether an open file is known to have no name any more.</summary>
+    /// <summary>Whether an open file is known to have been deleted. False if that cannot be checked.</summary>
     public static bool IsDeleted(SafeFileHandle file)
     {
         var status = stackalloc ulong[StatusBytes / sizeof(ulong)];

@@ -3,7 +3,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Wetware.Raft.Log.Files;
 
-/// <summary>Functions that the base library lacks: writing past the cache, and detecting a bad sector.</summary>
+/// <summary>
+/// Disk operations that .NET does not offer, such as writes that bypass the kernel's cache, and the detection of a bad sector.
+/// </summary>
 internal static partial class NativeDisk
 {
     // EINVAL on Linux; O_RDWR, O_DSYNC and O_CLOEXEC on Linux, and O_DIRECT for its two architectures.
@@ -19,8 +21,8 @@ internal static partial class NativeDisk
     public static bool IsUnreadable(IOException failure) => failure.HResult is 5 or unchecked((int)0x80070017);
 
     /// <summary>
-    /// Opens a file a second time, so that writes bypass the kernel's cache and copy nothing. If it <paramref name="syncs"/>, they are on
-    /// disk when they return, with one call instead of two. Returns null if the system or the file system does not support it.
+    /// Opens a file a second time, so that writes bypass the kernel's cache and copy nothing. If it <paramref name="syncs"/>, the writes
+    /// are on disk when they return, with one call instead of two. Returns null if the system or the file system does not support it.
     /// </summary>
     public static SafeFileHandle? TryOpenDirect(SafeFileHandle file, bool syncs)
     {
@@ -68,7 +70,10 @@ internal static partial class NativeDisk
         }
     }
 
-    /// <summary>Whether any process has opened a file a second time; null if that is unknown. Linux then refuses a write lease.</summary>
+    /// <summary>
+    /// Whether any process has another handle to a file; null if that is unknown. It asks for a write lease, which Linux refuses if there
+    /// is another handle.
+    /// </summary>
     public static bool? IsOpenElsewhere(SafeFileHandle file)
     {
         // F_SETSIG, SIGURG, F_SETLEASE, F_WRLCK, F_UNLCK and EAGAIN.
@@ -79,7 +84,8 @@ internal static partial class NativeDisk
         const int Unlock = 2;
         const int TryAgain = 11;
 
-        // An open during the lease sends a signal, and the default one would end the process.
+        // If the file is opened during the lease, Linux signals this process. The default signal would end the process, so choose one that
+        // is ignored.
         var descriptor = (int)file.DangerousGetHandle();
         if (!OperatingSystem.IsLinux() || Control(descriptor, SetSignal, IgnoredSignal) != 0)
         {

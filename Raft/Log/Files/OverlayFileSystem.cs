@@ -3,8 +3,8 @@ using Wetware.Core.Files;
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>
-/// A folder on a real disk that is never changed: writes stay in memory. It allows a check of a log with the code of a normal start. Not
-/// safe for concurrent use.
+/// A folder on a real disk that is never changed: writes stay in memory. So the normal recovery code can check a log without changing it.
+/// Not safe for concurrent use.
 /// </summary>
 public sealed class OverlayFileSystem : IFileSystem, IDisposable
 {

@@ -3,8 +3,9 @@ using Wetware.Core;
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>
-/// The files of the parts. A part has either a file with its bytes, or an <see cref="ExtentMap"/> into a segment of the log, so that its
-/// payloads are written only once. Its users see no difference. Safe for concurrent use.
+/// The files of the parts, which are immutable pieces of stored data that state machines and snapshots share. A part has either a file with
+/// its bytes, or an <see cref="ExtentMap"/> into a segment of the log, so that its payloads are written only once. Its users see no
+/// difference. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// Parts 7 and 8 lie in segment 3. After a snapshot, the log frees that segment: it renames 3.log to 3.retained. Consumers finish part 7,
@@ -19,7 +20,7 @@ internal sealed class PartFiles(IFileSystem files)
 
     public SegmentUses Segments { get; } = new();
 
-    /// <summary>The numbers of the parts that have a file among some names.</summary>
+    /// <summary>The numbers of the parts that have a data file or a map among the given file names.</summary>
     public static HashSet<ulong> NumbersIn(IReadOnlyList<string> names)
     {
         var numbers = new HashSet<ulong>();
@@ -77,7 +78,7 @@ internal sealed class PartFiles(IFileSystem files)
     /// <summary>Writes and syncs a new part. After a failure, <see cref="Delete"/> removes what is left of it.</summary>
     /// <param name="part">The part.</param>
     /// <param name="bytes">Its bytes.</param>
-    /// <param name="logged">The ranges of them that are in the log.</param>
+    /// <param name="logged">The ranges of those bytes that are already stored in the log.</param>
     public void Write(PartReference part, ReadOnlySpan<byte> bytes, ReadOnlySpan<LogExtent> logged)
     {
         if (ExtentMap.ChooseSegment(logged, bytes.Length) is > 0 and var segment && Segments.TryAdd(part, segment))
@@ -92,7 +93,10 @@ internal sealed class PartFiles(IFileSystem files)
         }
     }
 
-    /// <summary>Gives a part that lies in a segment a file of its own. The caller must hold the part.</summary>
+    /// <summary>
+    /// Copies a part whose bytes lie in a log segment to a file of its own. The caller must have a reference to the part, so that it is not
+    /// deleted meanwhile.
+    /// </summary>
     public void Detach(ulong part, ReadOnlySpan<byte> bytes)
     {
         var name = FileNames.Part(part);
@@ -107,12 +111,13 @@ internal sealed class PartFiles(IFileSystem files)
         }
 
         Change(() => files.Rename(name + FileNames.Temporary, name));
-        // Otherwise a crash could leave neither the new name nor the segment.
+        // Make the new name durable before the map is deleted. Otherwise a crash could leave the part with neither its own file nor its
+        // map.
         files.SyncFolder();
         Change(() => DeleteMap(part));
     }
 
-    /// <summary>Deletes the files that only a part needs.</summary>
+    /// <summary>Deletes a part's file or map, and its retained segment if no other part needs that.</summary>
     public void Delete(ulong part) =>
         Change(() =>
         {
@@ -123,8 +128,8 @@ internal sealed class PartFiles(IFileSystem files)
         });
 
     /// <summary>
-    /// Renames a segment that the log has freed to a retained one, if a part has bytes in it. Returns false if none has. Then the log can
-    /// delete or reuse the file.
+    /// Renames a segment that the log has freed to a retained one, if a part has bytes in it. Returns false if no part has. Then the log
+    /// can delete or reuse the file.
     /// </summary>
     public bool TryRetain(ulong segment)
     {
@@ -142,7 +147,7 @@ internal sealed class PartFiles(IFileSystem files)
         }
     }
 
-    /// <summary>Reads a range of a part that the caller holds.</summary>
+    /// <summary>Reads a range of a part. The caller must have a reference to the part.</summary>
     /// <param name="part">Its number.</param>
     /// <param name="position">The start of the range.</param>
     /// <param name="destination">Receives the range.</param>
@@ -150,7 +155,8 @@ internal sealed class PartFiles(IFileSystem files)
     /// <exception cref="IOException">A file is missing or cannot be read.</exception>
     public PartRead Read(ulong part, long position, Span<byte> destination, bool fromDisk = false)
     {
-        // The bytes can move during the read, at most twice: into a retained segment, and into a file of their own.
+        // The bytes can move during the read, at most twice: their segment is renamed to a retained one, and they are copied to a file of
+        // their own.
         while (Segments.Find(part) is { Segment: > 0 } place)
         {
             try

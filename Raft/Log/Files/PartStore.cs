@@ -10,7 +10,7 @@ public sealed class PartStore
 {
     private readonly IFileSystem _files;
 
-    // Never held during disk I/O, because the consensus loop takes this lock.
+    // Never held during disk I/O, because the Raft loop takes this lock.
     private readonly Lock _gate = new();
 
     private readonly Dictionary<ulong, int> _users = [];
@@ -23,7 +23,7 @@ public sealed class PartStore
     private bool _isDeleting;
     private bool _isCompacting;
 
-    /// <summary>Makes a store in an empty folder. A log has its own.</summary>
+    /// <summary>Creates a store in an empty folder. An open log already has a store.</summary>
     public PartStore(IFileSystem files)
     {
         _files = files;
@@ -39,7 +39,9 @@ public sealed class PartStore
     /// <summary>Whether a part was missing at the start, or an earlier run has found damage. Then snapshots should be verified.</summary>
     public bool IsSuspect { get; private set; }
 
-    /// <summary>Whether a snapshot needs a file that was reported as damaged. A start builds the other files again.</summary>
+    /// <summary>
+    /// Whether a snapshot needs a file that was reported as damaged. Damaged files that no snapshot needs are rebuilt at the next start.
+    /// </summary>
     public bool IsSnapshotDamaged { get; private set; }
 
     /// <summary>The files that were reported as damaged since the last <see cref="Trust"/>, also those that are deleted by now.</summary>
@@ -109,7 +111,9 @@ public sealed class PartStore
         Files.Change(() => _files.Delete(FileNames.Suspect));
     }
 
-    /// <summary>Begins a pass over all parts. A part counts as verified once anyone has read it as a whole, from the disk.</summary>
+    /// <summary>
+    /// Begins a pass that verifies the checksums of all parts. A part counts as verified once anyone has read it as a whole, from the disk.
+    /// </summary>
     public void BeginScrub()
     {
         lock (_gate)
@@ -144,7 +148,7 @@ public sealed class PartStore
 
     /// <summary>Registers the parts that a start finds in the folder, and which snapshots refer to them.</summary>
     /// <param name="names">All files.</param>
-    /// <param name="snapshots">The parts of each snapshot; null if damage hides them.</param>
+    /// <param name="snapshots">The parts of each snapshot; null for a snapshot whose list of parts is damaged.</param>
     /// <returns>The files that can be deleted.</returns>
     internal List<string> Load(IReadOnlyList<string> names, Dictionary<string, IReadOnlyList<PartReference>?> snapshots)
     {
@@ -188,15 +192,15 @@ public sealed class PartStore
     /// <summary>The reference of a part of this store; null for other bytes.</summary>
     internal PartReference? Find(IStoredBytes bytes) => bytes is Part part && part.Store == this ? part.Reference : null;
 
-    /// <summary>Opens a part that the caller holds.</summary>
+    /// <summary>Opens another handle to a part. The caller must already have a reference to it.</summary>
     internal IStoredBytes Open(PartReference part)
     {
         Hold([part]);
         return new Part(this, part);
     }
 
-    /// <summary>Keeps parts until <see cref="Release"/>.</summary>
-    /// <exception cref="IOException">One is not there any more. Then no part is held.</exception>
+    /// <summary>Adds a reference to each part, which keeps its file until <see cref="Release"/>.</summary>
+    /// <exception cref="IOException">One of the parts has been released by all its users. Then no part is held.</exception>
     internal void Hold(IReadOnlyList<PartReference> parts)
     {
         lock (_gate)
@@ -251,7 +255,7 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Whether a snapshot's file should exist.</summary>
+    /// <summary>Whether a snapshot is registered here, so that its file should exist.</summary>
     internal bool HasSnapshot(string snapshot)
     {
         lock (_gate)
@@ -364,8 +368,8 @@ public sealed class PartStore
     public void Close() => Files.Close();
 
     /// <summary>
-    /// Empties a sparse segment that only parts still need, in the background: each gets a file of its own. So one waiting message keeps
-    /// its part on the disk, and not its segment. Call it once a second.
+    /// Frees a mostly unused log segment that is kept only because some parts have their bytes in it. Each of those parts is copied to a
+    /// file of its own, in the background. So one unconsumed message does not keep a whole segment on the disk. Call it once a second.
     /// </summary>
     /// <param name="isUrgent">Whether the disk is short of room.</param>
     /// <param name="prepare">Called with the number of bytes that will be copied, before the copying begins.</param>
@@ -426,7 +430,10 @@ public sealed class PartStore
         Volatile.Write(ref _isCompacting, false);
     }
 
-    /// <returns>False if the part keeps its segment. Damage has been reported then, and a full disk is noticed by the log.</returns>
+    /// <returns>
+    /// False if the part could not be copied out of its segment. Damage has already been reported, and the log notices a full disk by
+    /// itself.
+    /// </returns>
     private bool TryDetach(PartReference reference)
     {
         IStoredBytes part;
@@ -434,7 +441,7 @@ public sealed class PartStore
         {
             if (!_known.ContainsKey(reference.Number))
             {
-                // It is being deleted, or only a damaged snapshot may refer to it.
+                // The part is being deleted, or its size is unknown because only a damaged snapshot may refer to it.
                 return !_users.ContainsKey(reference.Number);
             }
 
@@ -468,7 +475,7 @@ public sealed class PartStore
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
-                // The next start deletes it.
+                // The next start deletes the file.
             }
         }
     }

@@ -3,14 +3,15 @@ using Wetware.Core;
 namespace Wetware.Raft.Log.Files;
 
 /// <summary>
-/// Which parts have their bytes in which segment. A segment that the log no longer needs is <i>retained</i> while it has such a part. Safe
-/// for concurrent use. Invariant: every listed segment has a part, and every part is in one segment.
+/// Tracks which parts (immutable pieces of stored data that snapshots share) have their bytes in which log segment. A segment that the log
+/// no longer needs is <i>retained</i> while it has such a part. Safe for concurrent use. Invariant: every listed segment has a part, and
+/// every part is in one segment.
 /// </summary>
 internal sealed class SegmentUses
 {
     /// <summary>
-    /// Calls of <see cref="Look"/>, about seconds, for which a sparse segment must lose no part before it is emptied. Until then, consumers
-    /// may finish its parts, which saves the copy.
+    /// A sparse (less than half used) segment is emptied after this many calls of <see cref="Look"/>, about one a second, in which none of
+    /// its parts was deleted. Until then, queue consumers may finish the messages in its parts, which saves the copy.
     /// </summary>
     private const int QuietLooks = 10;
 
@@ -19,7 +20,7 @@ internal sealed class SegmentUses
     /// </summary>
     private const int PauseLooks = 60;
 
-    /// <summary>The number of sparse segments that may wait for their consumers. With more, one is emptied at once.</summary>
+    /// <summary>The number of sparse segments that may wait for their parts to be deleted. With more, one is emptied at once.</summary>
     private const int SparseMax = 4;
 
     private readonly Lock _gate = new();
@@ -87,7 +88,7 @@ internal sealed class SegmentUses
         }
     }
 
-    /// <summary>From now on, no part is added to the segments before one.</summary>
+    /// <summary>From now on, no part is added to a segment with a lower number than this one.</summary>
     public void CloseBefore(ulong segment)
     {
         lock (_gate)

@@ -5,8 +5,9 @@ using Wetware.Core;
 namespace Wetware.Raft.Log.Format;
 
 /// <summary>
-/// Encodes batches in memory exactly as their segments will contain them. Usually there is one batch. There are several if records did not
-/// fit in the rest of a segment. The buffer grows to the largest flush and is reused, so that steady use does not allocate.
+/// Encodes batches (the records of one write and sync) in memory, exactly as the log's segment files will contain them. Usually there is
+/// one batch. There are several if records did not fit in the rest of a segment. The buffer grows to the largest flush and is reused, so
+/// that steady use does not allocate.
 /// </summary>
 internal sealed class BatchBuffer(int sectorBytes)
 {
@@ -34,7 +35,7 @@ internal sealed class BatchBuffer(int sectorBytes)
     /// <summary>The sealed batches, in order.</summary>
     public ReadOnlySpan<Batch> Batches => CollectionsMarshal.AsSpan(_batches);
 
-    /// <summary>The low half of the open batch's number.</summary>
+    /// <summary>The low 32 bits of the open batch's number.</summary>
     public uint BatchNumber => (uint)_open.Sequence;
 
     /// <summary>The bytes of a sealed batch.</summary>

@@ -2,14 +2,18 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Raft.Log.Format;
 
-/// <summary>The layout of a batch: records, padded to a sector, then the frame, padded to a sector.</summary>
+/// <summary>
+/// The layout of a batch, which is one write to the log: the records, then the frame with copies of their headers. Each of the two is
+/// padded to a sector.
+/// </summary>
 internal static class BatchLayout
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Align(int bytes, int sectorBytes) => (bytes + sectorBytes - 1) & -sectorBytes;
 
     /// <summary>
-    /// The size of a whole batch of <paramref name="count"/> records that take <paramref name="recordBytes"/>, without the end record.
+    /// The size of a whole batch of <paramref name="count"/> records that take <paramref name="recordBytes"/>, where those two figures
+    /// leave out the end record.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static long Total(long recordBytes, int count, int sectorBytes)

@@ -11,6 +11,6 @@ internal interface IRecordSink
     /// <param name="isIntact">Whether the record is undamaged on disk.</param>
     void OnRecord(ulong sequence, in RecordHeader header, int offset, ReadOnlySpan<byte> payload, bool isIntact);
 
-    /// <summary>Called for acknowledged batches that are lost completely.</summary>
+    /// <summary>Called for batches (writes to the log) that were once synced and acknowledged, and of which no record is left.</summary>
     void OnHole(ulong firstSequence, ulong lastSequence);
 }

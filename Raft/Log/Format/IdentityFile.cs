@@ -5,7 +5,8 @@ namespace Wetware.Raft.Log.Format;
 
 /// <summary>
 /// The owner and the layout of a data folder. The file contains two copies in separate sectors. Little-endian: magic 8, checksum 4, version
-/// 4, cluster 8, node 8, incarnation 8, segment bytes 4, sector bytes 4. The checksum covers everything after it.
+/// 4, cluster 8, node 8, incarnation 8, segment bytes 4, sector bytes 4. The checksum covers everything after it. The incarnation is a
+/// random number that identifies this folder.
 /// </summary>
 internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBytes, int SectorBytes)
 {
@@ -27,7 +28,7 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
 
     public int Format { get; init; } = Version;
 
-    /// <summary>Overwrites one copy after the other, which needs no disk space and leaves one whole at any moment.</summary>
+    /// <summary>Overwrites one copy after the other. This needs no disk space, and one copy is intact at any moment.</summary>
     /// <param name="file">The file.</param>
     /// <param name="isRepair">
     /// Whether a copy that is already correct is skipped. It may be the only intact one, and a write could tear it.
@@ -67,9 +68,9 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
         return bytes;
     }
 
-    /// <summary>Reads whichever copy is whole.</summary>
+    /// <summary>Reads the first copy that is intact.</summary>
     /// <exception cref="LogVersionException">Another format.</exception>
-    /// <exception cref="LogFormatException">Neither copy is whole.</exception>
+    /// <exception cref="LogFormatException">Neither copy is intact.</exception>
     public static IdentityFile Decode(ReadOnlySpan<byte> bytes)
     {
         for (var at = 0; at + CopyBytes <= bytes.Length; at += CopyStride)

@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Raft.Log.Format;
 
-/// <summary>The first record of a segment, which links it to the previous one. On disk, it uses the fields of every record.</summary>
+/// <summary>
+/// The first record of a segment, which links it to the previous one. On disk, its values are stored in the group, index and term fields of
+/// an ordinary record header.
+/// </summary>
 /// <param name="Previous">The number of the previous segment; zero if there is none.</param>
 /// <param name="PreviousEnd">The end of the previous segment in bytes.</param>
 /// <param name="LastBatch">The number of the last batch before this segment.</param>

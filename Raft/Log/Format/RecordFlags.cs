@@ -7,7 +7,9 @@ internal enum RecordFlags : ushort
     /// <summary>The record's entry becomes the last entry. The group's entries from its index on are removed.</summary>
     None = 0,
 
-    /// <summary>The record's entry repeats the group's entry at its index. Later entries stay.</summary>
+    /// <summary>
+    /// The record is a new copy of the group's entry at its index, written to move or repair that entry. Later entries stay.
+    /// </summary>
     Restates = 1,
 
     /// <summary>

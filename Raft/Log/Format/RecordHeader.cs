@@ -26,7 +26,7 @@ internal readonly record struct RecordHeader
 
     public RecordFlags Flags { get; init; }
 
-    /// <summary>The low half of the batch's number.</summary>
+    /// <summary>The low 32 bits of the number of the batch (one write to the log) that contains the record.</summary>
     public uint Batch { get; init; }
 
     public GroupId Group { get; init; }
@@ -47,7 +47,7 @@ internal readonly record struct RecordHeader
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Padded(int length) => Bytes + ((length + 7) & ~7);
 
-    /// <summary>The size of such a record in its batch, including the copy of its header in the frame.</summary>
+    /// <summary>The size of such a record in its batch, including the copy of its header at the end of the batch.</summary>
     public static int Occupied(int length) => Padded(length) + Bytes;
 
     /// <summary>Writes the header, the payload, the padding and the checksum, exactly <see cref="Padded"/> bytes.</summary>

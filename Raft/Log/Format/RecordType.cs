@@ -24,6 +24,8 @@ internal enum RecordType : byte
     /// <summary>The last record of a batch. Index is the number of records before it.</summary>
     End = 6,
 
-    /// <summary>Acknowledged entries up to Index are lost, according to the leader of Term; zero if none are.</summary>
+    /// <summary>
+    /// The leader of Term has reported that this node lost acknowledged entries up to Index. Index is zero if none are lost.
+    /// </summary>
     Lost = 7,
 }

@@ -1,7 +1,7 @@
 namespace Wetware.Raft.Log.Format;
 
-/// <summary>The result of scanning a segment.</summary>
-/// <param name="Batches">Batches passed on.</param>
+/// <summary>The result of scanning a log segment. A batch is the records of one write and sync.</summary>
+/// <param name="Batches">The number of batches that were passed to the sink.</param>
 /// <param name="NextSequence">The expected number of the batch after the last one; zero if it is unknown.</param>
 /// <param name="End">Where the last batch ends.</param>
 /// <param name="LastStart">The offset of the last batch; zero if there is none.</param>

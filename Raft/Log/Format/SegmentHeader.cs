@@ -47,7 +47,7 @@ internal static class SegmentHeader
 
     public static bool IsSealed(ReadOnlySpan<byte> source) => IsIntact(source) && source[SizedBytes..].StartsWith(SealBytes);
 
-    /// <summary>The size that a header names: zero for the full one, and null if the header is damaged.</summary>
+    /// <summary>The segment size that a header states: zero for a full-size segment, and null if the header is damaged.</summary>
     public static int? ReadSize(ReadOnlySpan<byte> source) =>
         source.Length < SizedBytes || !IsIntact(source) ? null
         : !source[Bytes..SizedBytes].ContainsAnyExcept((byte)0) ? 0

@@ -3,10 +3,11 @@ using System.Buffers.Binary;
 namespace Wetware.Raft.Log.Format;
 
 /// <summary>
-/// Reads a segment from its first batch to its last, and distinguishes unfinished writes from damage. A batch is written only after the
-/// previous one was synced, so any data after a damaged batch proves that the batch was acknowledged. For the last batch of the log, there
-/// is no such proof. It counts as torn, and is dropped as never acknowledged, if a sector of each damaged record is still zero as before
-/// the write, or if both the records and the frame are damaged. Time and memory are linear in the size of the segment.
+/// Reads a segment from its first batch to its last, and distinguishes unfinished writes from damage. A batch is one write: its records,
+/// followed by a frame with copies of their headers. A batch is written only after the previous one was synced, so any data after a damaged
+/// batch proves that the batch was acknowledged. For the last batch of the log, there is no such proof. It counts as torn, and is dropped
+/// as never acknowledged, if a sector of each damaged record is still zero as before the write, or if both the records and the frame are
+/// damaged. Time and memory are linear in the size of the segment.
 /// </summary>
 /// <remarks>
 /// Batches 40 and 41 are in the newest segment, and a record of one of them fails its checksum:
@@ -38,7 +39,7 @@ internal ref struct SegmentScanner
     /// <summary>Prepares a scan.</summary>
     /// <param name="segment">All bytes of the segment, up to the end that the next segment states.</param>
     /// <param name="number">The segment's number.</param>
-    /// <param name="salt">The salt of the segment.</param>
+    /// <param name="salt">The start value of the segment's checksums.</param>
     /// <param name="sectorBytes">The sector size of the folder.</param>
     /// <param name="sequence">The number of the first batch; zero if it is unknown.</param>
     /// <param name="isLast">Whether this is the last segment, so that no later one proves that its batches were acknowledged.</param>
@@ -129,7 +130,8 @@ internal ref struct SegmentScanner
             var number = BinaryPrimitives.ReadUInt32LittleEndian(record[12..]);
             if (count == 0 && batch == 0)
             {
-                // The first batch of the oldest segment has no expected number. Its frame contains the upper half.
+                // The first batch of the oldest segment has no expected number. A record has only the low 32 bits of that number, so the
+                // rest comes from the frame.
                 batch = FullNumber(number);
             }
 
@@ -260,8 +262,8 @@ internal ref struct SegmentScanner
         _tornBytes = FindMisplacedFrame(out var stray) ? 0 : CountWrittenBytes();
         if (stray > 0)
         {
-            // A start normally rewrites the last batch, in case it is not on disk. Here a later write proves that it is. And a copy
-            // behind the lost batches would look newer than them, and hide the loss.
+            // Opening the log normally rewrites the last batch, in case it is not on disk. Skip that here: the misplaced later batch proves
+            // that it is on disk. Also, a copy written after the lost batches would look newer than them, and hide the loss.
             _lastRecordBytes = 0;
             ReportLostBatches(stray + 1);
         }

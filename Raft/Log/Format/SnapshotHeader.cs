@@ -7,8 +7,8 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>
 /// The start of a snapshot's file, written twice, so that one damaged sector does not destroy the configuration. Little-endian: magic 8,
 /// checksum 4, version 4, group 8, index 8, term 8, data bytes 8, data checksum 4, is complete 1, auto leave 1, five counts of 2, then the
-/// nodes of each role, 8 each. The checksum covers everything after it, to the end of the copy. The copy ends with the bytes of
-/// the data that are in parts 8, and the number of parts 4.
+/// nodes of each role, 8 each. The checksum covers everything after it, to the end of the copy. The copy ends with the total size of the
+/// parts 8, and their number 4. Parts are immutable files that hold ranges of the data and that snapshots share.
 /// </summary>
 internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata Metadata, long DataBytes, uint DataChecksum, bool IsComplete)
 {
@@ -17,7 +17,7 @@ internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata M
 
     public const int Version = 1;
 
-    /// <summary>The version of snapshots with parts, which programs that know no parts must refuse.</summary>
+    /// <summary>The version of snapshots with parts, so that releases without support for parts refuse them.</summary>
     private const int VersionWithParts = 2;
 
     private const int CopyBytes = 1 << 14;
@@ -86,7 +86,7 @@ internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata M
         return TryRead(bytes[..file.ReadAt(bytes, 0)], out header);
     }
 
-    /// <summary>Reads whichever copy is whole.</summary>
+    /// <summary>Reads the first copy that is intact.</summary>
     /// <exception cref="LogVersionException">Another format.</exception>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out SnapshotHeader header)
     {
