@@ -3,7 +3,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>The change to the queues with which a lease ends.</summary>
+/// <summary>
+/// The changes to the crawl's queues that end the lease of a URL. A lease is a worker's temporary, exclusive hold on the URL.
+/// </summary>
 /// <param name="Command">The transaction that ends the lease.</param>
 internal sealed record CrawlDecision(QueueCommand Command)
 {
@@ -15,7 +17,7 @@ internal sealed record CrawlDecision(QueueCommand Command)
     /// <summary>The parts of archived responses that are stored before the final transaction, which refers to them.</summary>
     public IReadOnlyList<List<byte[]>> EarlyParts { get; init; } = [];
 
-    /// <summary>The result that is stored; null if the URL stays in the frontier.</summary>
+    /// <summary>The result that is stored; null if the URL stays in the frontier, the queue of URLs to fetch.</summary>
     public PageItem? Item { get; init; }
 
     /// <summary>Whether a request has failed, and is repeated later.</summary>

@@ -3,7 +3,9 @@ namespace Wetware.Crawler;
 /// <summary>The fixed limits of a crawl as a whole.</summary>
 internal static class CrawlLimits
 {
-    /// <summary>Partitions of a crawl. Each needs an outbox for each other one, so their cost grows with the square.</summary>
+    /// <summary>
+    /// The most partitions of a crawl. Each needs a forwarding queue (an outbox) for every other one, so the cost grows with the square.
+    /// </summary>
     public const int PartitionsMax = 64;
 
     /// <summary>
@@ -23,32 +25,42 @@ internal static class CrawlLimits
     public const uint SharedDelayMillisecondsMax = 30_000;
 
     /// <summary>
-    /// The maximum number of leases of a URL that end without a result. The URL then fails, because it may be what crashes the nodes.
+    /// The most times that a URL can be leased (handed to a worker) without yielding a result. The URL then fails, because it may be what
+    /// crashes the nodes.
     /// </summary>
     public const uint LeasesMax = 20;
 
     /// <summary>
-    /// The maximum number of distinct URLs of a crawl: half the capacity of a packed queue, which also holds redirects. Further links count
-    /// as over budget.
+    /// The maximum number of distinct URLs of a crawl. It is half the capacity of the URL queue, which must also hold redirects. Further
+    /// links count as over budget.
     /// </summary>
     public const ulong UrlsMax = 1_000_000_000;
 
-    /// <summary>Links in one command, so that it takes a few milliseconds. A page with more takes several commands.</summary>
+    /// <summary>
+    /// The most links in one replicated command, so that applying it takes a few milliseconds. A page with more takes several commands.
+    /// </summary>
     public const int CommandLinksMax = 2000;
 
-    /// <summary>Bytes of links in one command, which also holds a result. A page with more takes several commands.</summary>
+    /// <summary>
+    /// The most bytes of links in one replicated command, which also holds a result. A page with more takes several commands.
+    /// </summary>
     public const int CommandLinkBytesMax = 1 << 20;
 
-    /// <summary>Patterns of a crawl. Each link is compared with each, so crawls with more are refused.</summary>
+    /// <summary>The most URL patterns of a crawl, because each link is compared with each pattern. A crawl with more is refused.</summary>
     public const int PatternsMax = 256;
 
-    /// <summary>Characters of a pattern, which bound the memory of its automaton. Longer ones are refused.</summary>
+    /// <summary>The longest pattern, in characters, which bounds the memory of its automaton. Longer patterns are refused.</summary>
     public const int PatternCharactersMax = 1024;
 
-    /// <summary>Regular expressions of a crawl, each of which has an automaton on every node. Crawls with more are refused.</summary>
+    /// <summary>
+    /// The most regular expressions of a crawl, because each has an automaton on every node. A crawl with more is refused.
+    /// </summary>
     public const int ExpressionsMax = 16;
 
-    /// <summary>The number of visits per worker that may hold a whole body in memory. Further visits wait.</summary>
+    /// <summary>
+    /// The number of visits per worker that may hold a whole body in memory. Further visits wait. A visit is the fetching and processing of
+    /// one URL.
+    /// </summary>
     public const int WorkerBodiesMax = 4;
 
     /// <summary>
@@ -61,13 +73,13 @@ internal static class CrawlLimits
     public const int ProcessVisitsMax = 2048;
 
     /// <summary>
-    /// The milliseconds that a first attempt is guaranteed, which is enough for most servers. After that, it can be aborted to free its
-    /// slot.
+    /// The time in milliseconds for which the first attempt at a URL is never aborted, which is enough for most servers. After that, it can
+    /// be aborted to make room for another visit.
     /// </summary>
     public const int FirstAttemptMillisecondsMin = 1000;
 
     /// <summary>
-    /// The milliseconds by which a retry is deferred if retries already occupy half of the visit slots. Each deferral costs a lease.
+    /// The milliseconds by which a retry is deferred if half of the allowed visits are already retries. Each deferral ends the URL's lease.
     /// </summary>
     public const uint PutOffMilliseconds = 5000;
 
@@ -88,17 +100,23 @@ internal static class CrawlLimits
     public const int SitemapLevelsMax = 7;
 
     /// <summary>
-    /// Characters of the links that a result of a link check lists, so that it fits a message. Further ones count as cut.
+    /// The most characters of all links that one result of a link check lists, so that the result fits in a message. Further links count as
+    /// cut.
     /// </summary>
     public const int TargetCharactersMax = 1 << 20;
 
-    /// <summary>The maximum number of concurrent requests of all programs to one host, as for a crawl. Further requests wait.</summary>
+    /// <summary>
+    /// The maximum number of concurrent requests of all WebAssembly programs to one host, as for a crawl. Further requests wait.
+    /// </summary>
     public const int HostPermitsMax = 16;
 
-    /// <summary>Milliseconds that the request of a program waits for its host. Then it fails, and can be repeated.</summary>
+    /// <summary>
+    /// The longest time in milliseconds that a WebAssembly program's request waits for its turn at a host. Then it fails, and can be
+    /// repeated.
+    /// </summary>
     public const int PermitWaitMillisecondsMax = 60_000;
 
-    /// <summary>Milliseconds for which a crawl waits for a host that is down, unless it says otherwise: enough for a reboot.</summary>
+    /// <summary>The default time in milliseconds for which a crawl waits for a host that is down. It is enough for a reboot.</summary>
     public const uint HostWaitMilliseconds = 300_000;
 
     /// <summary>
@@ -107,7 +125,7 @@ internal static class CrawlLimits
     /// </summary>
     public const uint OutageRestMillisecondsMax = 10_000;
 
-    /// <summary>Hosts whose health a node tracks for a crawl. Beyond them, it forgets those that are up.</summary>
+    /// <summary>The number of hosts whose health a node tracks for a crawl. At this limit, it forgets the hosts that are up.</summary>
     public const int CircuitsMax = 10_000;
 
     /// <summary>
@@ -115,7 +133,7 @@ internal static class CrawlLimits
     /// </summary>
     public const uint WaitNoteMillisecondsMin = 1000;
 
-    /// <summary>Waits that a status explains, so that it fits a few lines.</summary>
+    /// <summary>The most waits for hosts that a crawl's status lists, so that it fits in a few lines.</summary>
     public const int WaitNotesShownMax = 3;
 
     /// <summary>

@@ -2,12 +2,16 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>The queues for one partition of a crawl: a subset of its registrable domains, stored in one placement group.</summary>
+/// <summary>
+/// The queues for one partition of a crawl: a subset of its registrable domains, stored in one placement group (a shard of the cluster).
+/// </summary>
 /// <param name="Urls">The frontier, the queue of URLs to fetch.</param>
 /// <param name="Archive">The partition's WARC records, if the crawl keeps them.</param>
 internal readonly record struct CrawlPartition(QueueId Urls, QueueId Archive = default)
 {
-    /// <summary>Bits of an offset in a reference. The number of the partition is above them.</summary>
+    /// <summary>
+    /// The number of low bits that hold the offset in a reference to an archived message. The higher bits hold the number of the partition.
+    /// </summary>
     private const int OffsetBits = 56;
 
     /// <summary>Combines a partition and an offset in its archive into a reference to that message.</summary>

@@ -5,7 +5,10 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>The settings that all workers of a crawl share.</summary>
-/// <param name="Partitions">The frontier. The first partition is in the group of the results and keys.</param>
+/// <param name="Partitions">
+/// The partitions of the frontier, which is the queue of URLs to fetch. The first partition is in the same placement group (shard of the
+/// cluster) as the results and the keys.
+/// </param>
 /// <param name="Results">The queue of results. A result is added together with the ack of its URL, so each URL has one.</param>
 /// <param name="Keys">The prefix of the keys that are removed when the crawl ends.</param>
 /// <param name="Request">The options.</param>
@@ -53,10 +56,15 @@ internal sealed record CrawlPlan(
     /// </summary>
     public string CookieJar { get; init; } = "";
 
-    /// <summary>Whether all nodes know how to wait for a host that is down, and how to skip a URL that is done.</summary>
+    /// <summary>
+    /// Whether the crawl's cluster level (the version of the replicated behaviour) lets all nodes wait for a host that is down, and skip a
+    /// URL that is marked as done.
+    /// </summary>
     public bool HandlesOutages => Request.Level >= Protocol.FeatureLevel.CrawlOutages;
 
-    /// <summary>Whether a visit has failed for a reason that may be temporary, and that the crawl does not accept.</summary>
+    /// <summary>
+    /// Whether a visit has failed for a reason that may be temporary, with a status that the user has not listed as accepted.
+    /// </summary>
     public bool MayPass(Visit visit) => RetryPolicy.MayPass(visit) && !Accepts(visit);
 
     public bool Accepts(Visit visit) => Request.AcceptedStatuses.Contains((ushort)visit.Status);
@@ -131,8 +139,8 @@ internal sealed record CrawlPlan(
 
     /// <summary>
     /// Splits a decision that touches several placement groups. A transaction can only send messages to other groups, so their keys and
-    /// rate limits move to earlier transactions, which are safe to repeat. Counter increments are not, so they stay in the transaction that
-    /// ends the lease.
+    /// rate limits move to earlier transactions, which are safe to repeat. Counter increments are not safe to repeat, so they stay in the
+    /// transaction that ends the lease.
     /// </summary>
     public CrawlDecision Separate(LeasedUrl leased, CrawlDecision decision)
     {

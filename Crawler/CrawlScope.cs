@@ -75,13 +75,13 @@ internal sealed class CrawlScope
     /// <summary>Whether to fetch an asset that a page needs. It gets the rules of a start URL: only hosts and exclusions count.</summary>
     public LinkVerdict JudgeRequisite(CanonicalUrl url, string site) => Judge(url, depth: 0, site);
 
-    /// <summary>Applies all rules but those for hosts.</summary>
+    /// <summary>Whether a URL passes the depth limit and the filters. Its host is not checked.</summary>
     public bool Permits(CanonicalUrl url, uint depth) => depth <= _request.DepthMax && !IsFiltered(url, depth);
 
     public bool Excludes(CanonicalUrl url) =>
         (_request.Schemes.Count > 0 && !_request.Schemes.Contains(url.Scheme, StringComparer.Ordinal)) || Matches(_exclude, url);
 
-    /// <summary>Whether the page at a URL gives items.</summary>
+    /// <summary>Whether items are to be extracted from the page at a URL.</summary>
     public bool Extracts(CanonicalUrl url) => _extract.Length == 0 || Matches(_extract, url);
 
     public byte ScoreOf(CanonicalUrl url)

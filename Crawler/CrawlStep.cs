@@ -6,9 +6,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// Turns the outcome of a URL's lease into one transaction. The transaction ends the lease, sets the host's rate limit, and stores the
-/// links and the result. So whenever a node dies, a URL is either still in the frontier, or done with its links and its result. Safe for
-/// concurrent use.
+/// Turns the outcome of a URL's lease (a worker's exclusive hold on it) into one transaction. The transaction ends the lease, sets the
+/// host's rate limit, and stores the links and the result. So whenever a node dies, a URL is either still in the frontier (the queue of
+/// URLs to fetch), or done with its links and its result. Safe for concurrent use.
 /// </summary>
 internal sealed class CrawlStep(CrawlPlan plan)
 {
@@ -174,7 +174,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
             : AskedRest(visit) is > 0 and var asked ? asked
             : visit.Status == 429 ? plan.Retry.PauseAfter(leased.Lease.Attempts, leased.Task.Url)
             : 0;
-        // When the hosts of a domain share a lane, they can have different delays. Those are only kept if their requests do not overlap.
+        // With ByDomain, all hosts of a domain share one rate-limited subqueue (a lane), but can have different delays. Those delays are
+        // obeyed only if requests do not overlap, so allow one at a time.
         var leases = rest > 0 || visit.Problem == FetchProblem.Timeout || plan.Request.ByDomain ? 1 : plan.Request.HostRequestsMax;
         var delay = plan.DelayAfter(rules, visit.ElapsedMilliseconds);
         Invariant.Check(leases > 0 && delay <= QueueLimits.DelayMillisecondsMax);
@@ -291,8 +292,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
         ];
         var (task, bytes) = (leased.Task, 0);
 
-        // In a breadth-first crawl, links are held back until their depth is due. Pages at the last depth add no links, so they need not
-        // wait. A link check goes one level deeper.
+        // In a breadth-first crawl, links are held back until all pages of smaller depths are done. Pages at the last depth add no links,
+        // so they need not wait. A link check goes one level deeper.
         var isHeld = plan.HasRounds && task.Depth + (plan.Request.CheckLinks ? 0 : 1) < plan.Request.DepthMax;
         foreach (var (url, score) in links)
         {

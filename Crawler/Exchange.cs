@@ -8,7 +8,7 @@ namespace Wetware.Crawler;
 /// <param name="Reason">The text after the status.</param>
 /// <param name="Headers">The headers of the response.</param>
 /// <param name="Body">The body with its content codings, but without its transfer coding.</param>
-/// <param name="IsCut">Whether the body was longer.</param>
+/// <param name="IsCut">Whether the body was truncated.</param>
 internal sealed record Exchange(
     CanonicalUrl Url,
     IReadOnlyList<(string Name, string Value)> Request,

@@ -10,7 +10,7 @@ namespace Wetware.Crawler;
 /// <summary>The frontier of a crawl: a queue that accepts each URL once, with a lane (a rate-limited subqueue) for each host.</summary>
 internal static class Frontier
 {
-    /// <summary>The options of the queues for results and archives.</summary>
+    /// <summary>The options of the queues that store a crawl's results and its archive.</summary>
     public static QueueOptions Output => new() { IsPacked = true, IsCompressed = true };
 
     public static QueueOptions Options(CrawlRequest request, int partition = 0) =>
@@ -64,8 +64,8 @@ internal static class Frontier
         var results = Sum(HostCounter.Pages) + Sum(HostCounter.Refused) + Sum(HostCounter.Failed);
         return status with
         {
-            // Accepted does not count sitemaps, which have no keys in the frontier. So use the open and finished URLs if there are more of
-            // them.
+            // Accepted does not count sitemaps, which have no deduplication keys. So use the number of open and finished URLs if that is
+            // larger.
             Found = Math.Max(Total(static one => one.Lanes!.Accepted), Total(static one => one.Stats.Open) + results),
             Waiting = Total(static one => one.Stats.Open - one.Stats.Leased),
             Leased = Total(static one => one.Stats.Leased),

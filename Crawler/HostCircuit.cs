@@ -3,7 +3,7 @@ namespace Wetware.Crawler;
 /// <summary>
 /// The circuit breaker of one host. Failures alone do not tell an outage from broken pages, and a crawl must not wait minutes for broken
 /// pages. So after some failures in a row, it probes a page that has worked before. Times are in milliseconds. One thread uses it at a
-/// time. Invariant: a failure leaves a URL's attempts unchanged only during an outage, and an outage lasts at most <c>wait</c>.
+/// time. Invariant: every failure counts as an attempt of its URL, except during an outage, and an outage lasts at most <c>wait</c>.
 /// </summary>
 /// <param name="wait">The longest outage; null for the default, which applies only to a host that has answered.</param>
 internal sealed class HostCircuit(TimeSpan? wait)
@@ -30,7 +30,7 @@ internal sealed class HostCircuit(TimeSpan? wait)
         /// <summary>The URL gets its request.</summary>
         Request,
 
-        /// <summary>The lease is used to probe <see cref="GoodPage"/> instead of the URL.</summary>
+        /// <summary>The request goes to <see cref="GoodPage"/> instead of the URL, to probe whether the host is up.</summary>
         Probe,
 
         /// <summary>The URL fails without a request, because the crawl has stopped waiting for the host.</summary>

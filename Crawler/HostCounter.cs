@@ -1,7 +1,8 @@
 namespace Wetware.Crawler;
 
 /// <summary>
-/// What the counters of a host's lane mean. They are stored, so the numbers must not change. The queue itself uses counter 7.
+/// The meaning of the counters that the URL queue keeps for each host's subqueue (its lane). They are stored, so the numbers must not
+/// change. The queue itself uses counter 7.
 /// </summary>
 internal enum HostCounter
 {
@@ -12,6 +13,6 @@ internal enum HostCounter
     Traps = 4,
     Bytes = 5,
 
-    /// <summary>Links that were not sent to the frontier, because the node knew that the frontier already has them.</summary>
+    /// <summary>Links that were not sent to the URL queue, because the node knew that the queue had already seen them.</summary>
     Known = 6,
 }

@@ -1,8 +1,8 @@
 namespace Wetware.Crawler;
 
 /// <summary>
-/// A lossy cache of keys that the frontier has seen, so that a node does not replicate a site's menu links with every page. It may forget a
-/// key, but has no false positives. Safe for concurrent use, because each slot is written atomically.
+/// A lossy cache of keys that the frontier (the crawl's URL queue) has seen, so that a node does not replicate a site's menu links with
+/// every page. It may forget a key, but has no false positives. Safe for concurrent use, because each slot is written atomically.
 /// </summary>
 internal sealed class KnownUrls
 {

@@ -2,9 +2,12 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler;
 
-/// <summary>A leased URL. The lease is also the permission to send a request to its host.</summary>
+/// <summary>
+/// A URL that a worker has leased: it holds the URL exclusively for a limited time. The lease is also the permission to send a request to
+/// its host.
+/// </summary>
 /// <param name="Lease">The lease.</param>
 /// <param name="Task">The URL.</param>
-/// <param name="Lane">The lane of its host.</param>
+/// <param name="Lane">The id of the rate-limited subqueue for its host.</param>
 /// <param name="Partition">The partition that has the lease.</param>
 internal sealed record LeasedUrl(LeasedMessage Lease, UrlTask Task, ulong Lane, int Partition = 0);

@@ -3,15 +3,17 @@ namespace Wetware.Crawler;
 /// <summary>The fixed limits of the crawler. Options of a crawl have their own.</summary>
 public static class Limits
 {
-    /// <summary>Characters of a URL. Longer links are ignored: most of them are traps, and servers reject them.</summary>
+    /// <summary>
+    /// The longest URL, in characters. Longer links are ignored: most of them are crawler traps, and servers reject them.
+    /// </summary>
     public const int UrlCharactersMax = 4096;
 
     /// <summary>Characters of a title, which is more than people read. Longer titles are truncated.</summary>
     public const int TitleCharactersMax = 512;
 
     /// <summary>
-    /// Bytes of the item that a program makes of a page. A larger item is an error in the page's result. It is part of the same command as
-    /// the page's links.
+    /// The largest item, in bytes, that a WebAssembly program can extract from a page. The item must fit in one replicated command together
+    /// with the page's links. A larger item is an error in the page's result.
     /// </summary>
     public const int ItemBytesMax = 64 << 10;
 
@@ -22,7 +24,8 @@ public static class Limits
     public const int RobotsBytesMax = 500 << 10;
 
     /// <summary>
-    /// Redirects that are followed for a robots.txt (RFC 9309, section 2.3.1.2: at least five). After these, the site has none.
+    /// Redirects that are followed for a robots.txt (RFC 9309, section 2.3.1.2: at least five). With more, the site counts as having no
+    /// robots.txt.
     /// </summary>
     public const int RobotsRedirectsMax = 5;
 
@@ -38,17 +41,22 @@ public static class Limits
     public const uint CrawlDelayMillisecondsMax = CrawlLimits.WaitMillisecondsMax;
 
     /// <summary>
-    /// Bytes at the start of a page for the prescan (WHATWG HTML, section 13.2.3.2). After them, only real meta elements name a charset.
+    /// The bytes at the start of a page that are prescanned for a charset (WHATWG HTML, section 13.2.3.2). Beyond them, only a meta element
+    /// that the HTML tokenizer finds can name one.
     /// </summary>
     public const int CharsetPrescanBytes = 1024;
 
     /// <summary>Characters of a link as written, with room for white space and a fragment. Longer links are ignored.</summary>
     internal const int ReferenceCharactersMax = 2 * UrlCharactersMax;
 
-    /// <summary>Documents in srcdoc attributes within each other. Each level is another pass, so deeper ones are ignored.</summary>
+    /// <summary>
+    /// The deepest nesting of documents in srcdoc attributes. Each level takes another pass, so deeper documents are ignored.
+    /// </summary>
     internal const int FramesMax = 3;
 
-    /// <summary>Links of a page that a crawl can ask for: four full sitemaps. A crawl that asks for more is refused.</summary>
+    /// <summary>
+    /// The highest limit on the links of a page that a crawl can set: four full sitemaps. A crawl that sets a higher one is refused.
+    /// </summary>
     internal const int LinksMax = 200_000;
 
     /// <summary>Characters of all resolved links of a page, which are in memory together. Later links count as cut.</summary>
@@ -58,11 +66,14 @@ public static class Limits
     internal const int ResolvedReferencesMax = 1024;
 
     /// <summary>
-    /// Bytes of a body that a crawl can ask for. Each fetch holds its body in memory. A crawl that asks for more is refused.
+    /// The highest limit on the bytes of a body that a crawl can set, because each fetch holds its body in memory. A crawl that sets a
+    /// higher one is refused.
     /// </summary>
     internal const int BodyBytesMax = 128 << 20;
 
-    /// <summary>Milliseconds for a request that a crawl can ask for, enough for the largest body. More are refused.</summary>
+    /// <summary>
+    /// The longest request timeout that a crawl can set, in milliseconds, which is enough for the largest body. A longer one is refused.
+    /// </summary>
     internal const int FetchMillisecondsMax = 600_000;
 
     /// <summary>Bytes of a response's headers, more than common proxies pass on. A response with more is refused.</summary>
@@ -105,7 +116,9 @@ public static class Limits
     /// <summary>The largest body in bytes that all workers may decode concurrently. Larger bodies are decoded one at a time.</summary>
     internal const int SmallBodyBytesMax = 1 << 20;
 
-    /// <summary>Bytes of all downloads of a node, besides the first 64 KiB of each. Further ones go to files.</summary>
+    /// <summary>
+    /// The most bytes that all downloads of a node hold in memory, besides the first 64 KiB of each. Further bytes go to temporary files.
+    /// </summary>
     internal const int DownloadBytesMax = 48 << 20;
 
     /// <summary>
@@ -117,7 +130,10 @@ public static class Limits
     /// <summary>Lookups of names that a node makes at a time, each on a thread. Further ones wait.</summary>
     internal const int LookupsMax = 256;
 
-    /// <summary>Characters that the wildcards of a robots.txt search for one URL: some milliseconds. Then the URL is forbidden.</summary>
+    /// <summary>
+    /// The most characters that the wildcards of a robots.txt may scan for one URL, which takes some milliseconds. Beyond that, the URL
+    /// counts as forbidden.
+    /// </summary>
     internal const int RobotsSearchCharactersMax = 4 << 20;
 
     /// <summary>Characters that are read of a title, a rel attribute or robots directives. Later ones are ignored.</summary>
@@ -141,7 +157,9 @@ public static class Limits
     /// <summary>Milliseconds for connecting to an address, enough for one lost packet. Then the name's next address is tried.</summary>
     internal const int AddressAttemptMilliseconds = 1500;
 
-    /// <summary>Bytes of compressed WARC records in one command, so that it takes little time. More take several commands.</summary>
+    /// <summary>
+    /// The most bytes of compressed WARC records in one replicated command, so that it is applied quickly. More take several commands.
+    /// </summary>
     internal const int ArchiveBytesMax = 1 << 20;
 
     /// <summary>Bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.</summary>
@@ -158,6 +176,9 @@ public static class Limits
     /// </summary>
     internal const int SitemapBytesMax = 50 << 20;
 
-    /// <summary>Tags before the root of a sitemap, enough for the warnings of a script. With more, it is not recognized.</summary>
+    /// <summary>
+    /// The most tags before the root element of a sitemap, enough for warnings that a server script has printed. With more, the file is not
+    /// recognized as a sitemap.
+    /// </summary>
     internal const int SitemapPreambleTagsMax = 1000;
 }

@@ -5,8 +5,9 @@ using Wetware.Core;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// A pool for the buffers of bodies and their texts. Large arrays would overflow <see cref="ByteArrays"/> and pile up as garbage. This pool
-/// holds them by weak references, so they are reused until the garbage collector frees them. Safe for concurrent use.
+/// A pool for the buffers of bodies and their texts. Large arrays would exceed the capacity of the common pool, <see cref="ByteArrays"/>,
+/// and pile up as garbage. This pool holds them by weak references, so they are reused until the garbage collector frees them. Safe for
+/// concurrent use.
 /// </summary>
 internal static class PageBuffers
 {

@@ -4,7 +4,10 @@ using Wetware.Crawler.Urls;
 
 namespace Wetware.Crawler;
 
-/// <summary>Finds the places in a page that a fragment can name, and its links that have one (WHATWG HTML, "scrolling to a fragment").</summary>
+/// <summary>
+/// Finds the ids and anchor names of a page that a URL fragment can refer to, and the page's links that have a fragment (WHATWG HTML,
+/// "scrolling to a fragment").
+/// </summary>
 internal static class PageFragments
 {
     public static PageLinks AddTo(PageLinks page, Visit visit)

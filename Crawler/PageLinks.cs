@@ -9,7 +9,7 @@ namespace Wetware.Crawler;
 /// <param name="NoFollow">Whether the page asks crawlers not to follow its links.</param>
 public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, bool NoIndex, bool NoFollow)
 {
-    /// <summary>A page without links, title or requests.</summary>
+    /// <summary>A page without links, title or robots directives.</summary>
     public static PageLinks None { get; } = new([], "", false, false);
 
     /// <summary>Whether the page asks not to be archived.</summary>

@@ -30,7 +30,8 @@ public static class PageReader
         );
         if (isRobots)
         {
-            // A 304 yields no links: the sitemaps of an unchanged robots.txt are already among the URLs of the recrawl.
+            // A 304 yields no links: a recrawl starts with all URLs of the earlier crawl, which include the sitemaps of an unchanged
+            // robots.txt.
             page.ListsSitemaps = true;
             foreach (var sitemap in visit.Status == 304 ? [] : RobotsParser.Sitemaps(visit.Body.Span))
             {
@@ -93,7 +94,7 @@ public static class PageReader
             : null;
     }
 
-    /// <summary>Half a URL at the end of a cut body is not a link.</summary>
+    /// <summary>If a body is truncated, drops the text after its last tag or line, so that half a URL is not taken for a link.</summary>
     private static ReadOnlySpan<char> WholeLinks(ReadOnlySpan<char> text, bool isCut) =>
         isCut ? text[..(text.LastIndexOfAny('>', '\n') + 1)] : text;
 

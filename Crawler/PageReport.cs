@@ -105,7 +105,9 @@ public static class PageReport
         : visit.Cause.Length > 0 ? $"{Explain(visit.Problem)}: {visit.Cause}"
         : Explain(visit.Problem);
 
-    /// <summary>Recovers the problem of a stored result. All releases store its text at the start of the result's error.</summary>
+    /// <summary>
+    /// Recovers the FetchProblem of a stored result from its error text. In all releases, that text starts with the problem's description.
+    /// </summary>
     internal static FetchProblem ProblemOf(PageItem item) =>
         item.Error.Split(": ", 2)[0] is { Length: > 0 } text
             ? Array.Find(Enum.GetValues<FetchProblem>(), one => Explain(one) == text)

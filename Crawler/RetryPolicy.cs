@@ -22,8 +22,8 @@ public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 
     }
 
     /// <summary>
-    /// Proxies and hosting providers use non-standard 5xx codes, so all count as temporary except 501 and 505, which say that the request
-    /// itself cannot work.
+    /// Whether a problem or a status may be temporary. Proxies and hosting providers use non-standard 5xx codes, so all 5xx count as
+    /// temporary except 501 and 505, which say that the request itself cannot work.
     /// </summary>
     internal static bool MayPass(FetchProblem problem, int status) =>
         problem switch
@@ -58,7 +58,7 @@ public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 
         return (uint)(pause - (pause * spread / 400));
     }
 
-    // A deterministic jitter from 0 to 99, the same on every machine. It shortens the pause by up to a quarter.
+    // A deterministic jitter from 0 to 99, the same on every node. It shortens the pause by up to a quarter.
     private static uint Spread(string url, uint attempts)
     {
         var hash = 2166136261u ^ attempts;

@@ -6,9 +6,11 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>A robots.txt as the nodes of a crawl share it.</summary>
-/// <param name="Body">The file; empty if the site has none. With a problem, its cause in UTF-8.</param>
+/// <param name="Body">
+/// The file's content; empty if the site has none. If the file is unreachable, this holds the cause as UTF-8 text instead.
+/// </param>
 /// <param name="Problem">Why it is unreachable. Then the URLs of the site fail for this reason (RFC 9309, section 2.3.1.4).</param>
-/// <param name="FreshUntil">When it must be fetched again, on the replicated clock.</param>
+/// <param name="FreshUntil">The time at which the file must be fetched again, in milliseconds of the cluster's replicated clock.</param>
 internal sealed record RobotsFile(ReadOnlyMemory<byte> Body, FetchProblem Problem, ulong FreshUntil)
 {
     /// <summary>The header: 8 bytes for the time, 4 for the length and 1 for the problem. The compressed body follows.</summary>

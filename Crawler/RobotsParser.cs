@@ -33,7 +33,8 @@ public static class RobotsParser
     {
         var (own, everyone, others) = (new Group(), new Group(), new Group());
 
-        // Only rules end a group (section 2.2.4). A Crawl-delay is meant for the crawlers that were named last.
+        // A User-agent line starts a new group only after a rule (section 2.2.4). A Crawl-delay applies only to the User-agent lines since
+        // the last rule or delay.
         HashSet<Group> ruled = [],
             delayed = [];
         var (hasRules, hasDelay) = (false, false);
@@ -121,7 +122,9 @@ public static class RobotsParser
     private static string GoogleKey(string key) =>
         Array.Find(GoogleKeys, row => Array.Exists(row, spelling => key.StartsWith(spelling, StringComparison.Ordinal)))?[0] ?? key;
 
-    /// <summary>The RFC demands UTF-8, but editors also save UTF-16. Its rules must not be lost.</summary>
+    /// <summary>
+    /// Converts a file in UTF-16 to UTF-8. The RFC demands UTF-8, but some editors save UTF-16, and the rules must still be obeyed.
+    /// </summary>
     private static ReadOnlySpan<byte> InUtf8(ReadOnlySpan<byte> file) =>
         file switch
         {
@@ -144,7 +147,9 @@ public static class RobotsParser
         return lines;
     }
 
-    /// <summary>A version or comment after the token does not matter (section 2.2.1).</summary>
+    /// <summary>
+    /// Whether a User-agent value names the crawler. A version or comment after the token does not matter (section 2.2.1).
+    /// </summary>
     private static bool Names(string agent, string productToken) =>
         productToken.Length > 0 && FetchSettings.TokenOf(agent).Equals(productToken, StringComparison.OrdinalIgnoreCase);
 

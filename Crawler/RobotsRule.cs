@@ -32,7 +32,10 @@ internal readonly struct RobotsRule
     public static string Spell(ReadOnlySpan<char> text) =>
         Percent.Normalize(text).Replace("%2A", "*", StringComparison.Ordinal).Replace("%24", "$", StringComparison.Ordinal);
 
-    /// <summary>Compares a path, and counts the characters that wildcards search.</summary>
+    /// <summary>
+    /// Whether a path matches the pattern. Adds the number of characters that wildcards scan to <c>searched</c>, so that the caller can
+    /// bound the work.
+    /// </summary>
     public bool Matches(ReadOnlySpan<char> path, ref int searched)
     {
         if (!path.StartsWith(_parts[0], StringComparison.Ordinal))

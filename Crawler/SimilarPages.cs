@@ -18,7 +18,9 @@ internal sealed class SimilarPages
     /// </summary>
     private const int WordsMin = 32;
 
-    /// <summary>Longer texts are not compared, because their pairs would take megabytes.</summary>
+    /// <summary>
+    /// The most distinct pairs of words that are hashed. Longer texts are not compared, because their pairs would take megabytes.
+    /// </summary>
     private const int PairsMax = 100_000;
     private static readonly string[] s_common = ["script", "style", "nav", "footer", "aside", "select", "template"];
     private readonly Page?[] _pages = new Page?[Blocks << 16];

@@ -1,6 +1,6 @@
 namespace Wetware.Crawler;
 
-/// <summary>Tells sitemaps from pages. The filters and budgets for pages do not apply to sitemaps.</summary>
+/// <summary>Separates links to sitemaps from links to pages, because the filters and limits for pages do not apply to sitemaps.</summary>
 internal static class SitemapLinks
 {
     private static readonly string[] s_extensions = [".xml", ".xml.gz", ".txt", ".txt.gz"];
@@ -14,7 +14,7 @@ internal static class SitemapLinks
     /// <summary>Takes the sitemaps out of the links of a page.</summary>
     /// <param name="plan">The crawl.</param>
     /// <param name="task">The page.</param>
-    /// <param name="page">What it says.</param>
+    /// <param name="page">The links that were found in the page.</param>
     /// <param name="listed">The sitemaps in the robots.txt of its site; null if the crawl does not ask for sitemaps.</param>
     public static (PageLinks Page, UrlTask[] Sitemaps) Split(CrawlPlan plan, UrlTask task, PageLinks page, IReadOnlySet<string>? listed)
     {

@@ -1,9 +1,9 @@
 namespace Wetware.Crawler;
 
-/// <summary>A message of the frontier: a URL to fetch.</summary>
+/// <summary>A URL to fetch, as a message of the frontier (the crawl's replicated URL queue).</summary>
 /// <param name="Url">The URL.</param>
-/// <param name="Depth">The number of links between a seed and this URL.</param>
-/// <param name="Referrer">The page that contains the link; empty for a seed.</param>
+/// <param name="Depth">The number of links between a start URL and this URL.</param>
+/// <param name="Referrer">The page that contains the link; empty for a start URL.</param>
 public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
 {
     /// <summary>The cache validators of an earlier result for the page; empty for none.</summary>
@@ -12,7 +12,10 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// <summary>The targets of the redirects so far.</summary>
     public IReadOnlyList<CanonicalUrl> Hops { get; init; } = [];
 
-    /// <summary>The redirects of the robots.txt for <see cref="Target"/>, while the last one waits for a lease of another host.</summary>
+    /// <summary>
+    /// The redirects of the robots.txt for <see cref="Target"/> so far. Not empty only while the last one waits for its turn at another
+    /// host.
+    /// </summary>
     internal IReadOnlyList<CanonicalUrl> RobotsHops { get; init; } = [];
 
     /// <summary>Whether <see cref="Target"/> has a result of its own, and is requested only to see where it leads.</summary>

@@ -53,7 +53,7 @@ public sealed record Visit
     /// <summary>What has caused the problem, if more is known than its kind.</summary>
     internal string Cause { get; init; } = "";
 
-    /// <summary>The requests and responses of this lease, if the crawl keeps an archive.</summary>
+    /// <summary>The requests and responses of this visit, if the crawl keeps an archive.</summary>
     internal IReadOnlyList<Exchange> Exchanges { get; init; } = [];
 
     /// <summary>The body as text, in the encoding that a browser would choose.</summary>

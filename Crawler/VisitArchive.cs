@@ -10,7 +10,7 @@ internal static class VisitArchive
 {
     /// <summary>
     /// Returns the archive messages for the visit's final command, and the parts of responses that must be stored before it. Those are the
-    /// responses that are too large for one command, and all responses of a partition other than the first.
+    /// responses that are too large for one command, and all responses of any partition of the crawl but the first.
     /// </summary>
     public static (List<byte[]> Messages, List<List<byte[]>> Early) Of(LeasedUrl leased, Visit visit)
     {

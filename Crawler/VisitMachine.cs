@@ -7,8 +7,8 @@ namespace Wetware.Crawler;
 /// <summary>
 /// The state machine for one lease of a URL, from its first request to its outcome. It handles redirects, cookie walls (pages that set a
 /// cookie and send the client back), and probes of redirect targets that have their own results. The caller supplies what
-/// <see cref="State"/> asks for. Invariant: it ends with a page only at its task's own URL, or at a URL whose claim it has won. So each
-/// final URL yields one page.
+/// <see cref="State"/> asks for. A lease is a worker's permission to send a request for the URL. Invariant: it ends with a page only at its
+/// task's own URL, or at a URL whose claim (the cluster-wide right to report it) it has won. So each final URL yields one page.
 /// </summary>
 internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redirectsMax, UrlTask task)
 {

@@ -6,7 +6,9 @@ namespace Wetware.Crawler.Encodings;
 /// Replaces an invalid sequence with U+FFFD, but keeps an ASCII byte at its end, as the Encoding standard does. Otherwise a stray lead byte
 /// would swallow the quote or bracket after it, and with it the page's next link.
 /// </summary>
-/// <param name="lenient">A code page that also decodes the duplicate codes of characters that have two.</param>
+/// <param name="lenient">
+/// A code page that also decodes characters by their alternative code, where an encoding has two codes for one character.
+/// </param>
 internal sealed class KeepAsciiFallback(Encoding lenient) : DecoderFallback
 {
     public override int MaxCharCount => 2;

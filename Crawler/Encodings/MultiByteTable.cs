@@ -24,7 +24,7 @@ internal sealed class MultiByteTable
         }
     }
 
-    /// <summary>Returns the number of characters.</summary>
+    /// <summary>Decodes the bytes into <c>text</c>, and returns the number of characters written.</summary>
     public int Decode(ReadOnlySpan<byte> bytes, Span<char> text)
     {
         var (length, lead) = (0, 0);

@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>The bytes of a response, up to a limit.</summary>
 /// <param name="Bytes">The bytes.</param>
-/// <param name="IsCut">Whether there were more.</param>
+/// <param name="IsCut">Whether the response had more bytes than these.</param>
 internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 {
     /// <summary>RFC 9659: a decoder of the content coding zstd needs a window of at most 8 MiB.</summary>

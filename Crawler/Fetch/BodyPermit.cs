@@ -3,8 +3,9 @@ using Wetware.Core;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// One visit's share of the memory that all crawls of a node use for bodies. Only one visit at a time may decode, read and archive a large
-/// body, which takes several times its size. It gets that right after its download, so a slow server cannot hold up other visits.
+/// The share that one visit (the fetching and processing of a URL) has of the memory that all crawls of a node use for bodies. Only one
+/// visit at a time may decode, read and archive a large body, which takes several times its size. It gets that right after its download, so
+/// a slow server cannot hold up other visits.
 /// </summary>
 /// <param name="budget">The budget of the node.</param>
 /// <param name="stop">
@@ -18,7 +19,7 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
 
     public CrawlBudget Budget => budget;
 
-    /// <summary>The account that is charged for the memory.</summary>
+    /// <summary>The account (the identity of a client) that is charged for the memory.</summary>
     public uint Account
     {
         get => _download.Account;
@@ -64,7 +65,9 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
         return new(_buffers[^1], 0, length);
     }
 
-    /// <summary>Waits until a body that has arrived may be held and decoded. The visit must make no further request.</summary>
+    /// <summary>
+    /// Waits until the visit may keep its downloaded body in memory and decode it. After this call, the visit must make no further request.
+    /// </summary>
     public async Task HoldAsync(bool isLarge)
     {
         await (Visit?.AcquireBodyAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
@@ -75,7 +78,7 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
         }
     }
 
-    /// <summary>Takes the permit for a large body if it is free.</summary>
+    /// <summary>Tries to become the one visit that may decode a large body, without waiting.</summary>
     public bool TryHoldLarge() => _isDecoding = _isDecoding || budget.Decoder.TryAcquire(Account);
 
     public void Dispose()

@@ -4,7 +4,9 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>Refuses the invalid certificate of a site with its cause, unless the crawl does not verify that host.</summary>
+/// <summary>
+/// Validates a site's TLS certificate, and reports why an invalid one is refused. Hosts that the crawl lists as unverified are exempt.
+/// </summary>
 internal sealed class CertificateCheck(FetchSettings settings)
 {
     private readonly HashSet<string> _unverified = new(

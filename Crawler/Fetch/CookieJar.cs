@@ -13,7 +13,10 @@ internal sealed class CookieJar
     private const int OverheadBytes = 160;
     private const int SecureBit = 1;
 
-    /// <summary>The flag of a cookie that subdomains receive too. Only crawls from cluster level 2 on store it.</summary>
+    /// <summary>
+    /// The flag of a cookie that subdomains receive too. It is stored only by crawls at cluster level (the version of the replicated data
+    /// format) 2 or higher.
+    /// </summary>
     private const int WideBit = 2;
 
     private readonly List<Cookie> _cookies = [];
@@ -56,7 +59,8 @@ internal sealed class CookieJar
         url.Path.StartsWith(path) && (path[^1] == '/' || url.Path[path.Length..] is [] or ['/', ..]);
 
     /// <summary>
-    /// Adds those cookies of a domain above the host that are meant for subdomains. The jar must not be stored afterwards.
+    /// Adds the cookies of a parent domain that apply to its subdomains. The jar must not be stored afterwards, because it then mixes
+    /// domains.
     /// </summary>
     public void Inherit(CookieJar domain) =>
         _cookies.AddRange(

@@ -10,7 +10,8 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class CrawlBudget
 {
-    // The lock guards the waiters, the holder of the overdraft and the bytes. Invariant: no waiter could be admitted.
+    // The lock guards the waiters, the holder of the overdraft and the byte counts. Invariant: a download waits only while its bytes do not
+    // fit and another download holds the overdraft.
     private readonly Lock _lock = new();
     private readonly List<(Download Download, int Bytes, TaskCompletionSource Admitted)> _waiting = [];
     private readonly ChangeSignal _freed = new();
@@ -21,7 +22,7 @@ internal sealed class CrawlBudget
     private int _visits;
     private int _partitions;
 
-    /// <summary>The permit for a large body. Accounts get it in turn.</summary>
+    /// <summary>The permit for decoding a large body. Accounts (the identities of clients) get it in round-robin order.</summary>
     public FairSemaphore<uint> Decoder { get; } = new(capacity: 1, holdersPerKey: 1);
 
     /// <summary>The number of running visits.</summary>
@@ -37,8 +38,8 @@ internal sealed class CrawlBudget
 
     public void AddPartitions(int count) => Add(ref _partitions, count);
 
-    /// <summary>Counts bytes in temporary files, or with a negative number, those that are gone.</summary>
-    /// <returns>Whether all of them are within the limit.</returns>
+    /// <summary>Adds to the count of an account's bytes in temporary files. A negative number releases bytes.</summary>
+    /// <returns>Whether both the total and the account's share are still within their limits.</returns>
     public bool AddSpilled(uint account, long bytes)
     {
         lock (_lock)

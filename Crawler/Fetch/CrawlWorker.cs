@@ -8,8 +8,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Works on a crawl: leases URLs, visits them, and stores the outcome. The frontier leases a URL only when its host may be asked, so a
-/// worker does not wait for a host. When a worker dies, its leases expire and other workers visit the URLs.
+/// Works on a crawl: leases URLs, visits them, and stores the outcome. The frontier (the replicated queue of URLs) leases a URL only when
+/// the host's rate limit allows a request, so a worker does not wait for a host. When a worker dies, its leases expire and other workers
+/// visit the URLs.
 /// </summary>
 internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor visitor, CrawlWorkerOptions options, ICrawlObserver observer)
 {
@@ -28,7 +29,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     private QueueId Urls => plan.Partitions[Partition].Urls;
 
     /// <summary>Runs until it is told to stop or the frontier is removed, and then until the active visits have ended.</summary>
-    /// <param name="drain">Stops new visits. It must be cancelled with the other token at the latest.</param>
+    /// <param name="drain">Stops new visits. It must be cancelled no later than <c>abort</c>.</param>
     /// <param name="abort">Stops the active visits too.</param>
     public async Task RunAsync(CancellationToken drain, CancellationToken abort)
     {
@@ -59,8 +60,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>
-    /// Waits until a full cluster accepts data again. It would still grant leases, but their pages would be fetched again and again until
-    /// their URLs fail.
+    /// Waits until a cluster whose storage is full accepts data again. Such a cluster would still grant leases, but could not store their
+    /// results, so the pages would be fetched again and again until their URLs fail.
     /// </summary>
     private async ValueTask WaitForRoomAsync(CancellationToken drain)
     {
@@ -136,8 +137,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>
-    /// Whether another visit should start while others wait for their servers: a worker is free, and a host without a running request is
-    /// due.
+    /// Whether another visit should start while others wait for their servers: a worker is free, and some host without a running request
+    /// may get one now.
     /// </summary>
     private async ValueTask<bool> CanLendAsync(FetchSlots slots)
     {

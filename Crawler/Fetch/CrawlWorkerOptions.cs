@@ -1,7 +1,9 @@
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>The options of a node's worker.</summary>
-/// <param name="Parallelism">The number of concurrent visits, not counting some that wait for a server.</param>
+/// <param name="Parallelism">
+/// The number of concurrent visits. While a visit waits for a server, an additional one may start in its place.
+/// </param>
 /// <param name="VisibilityMilliseconds">
 /// How long the leases of a dead node block its URLs. A worker extends its leases after each third of this time.
 /// </param>
@@ -11,6 +13,6 @@ internal sealed record CrawlWorkerOptions(int Parallelism, uint VisibilityMillis
     /// <summary>What the workers of the node share.</summary>
     public CrawlBudget Budget { get; init; } = new();
 
-    /// <summary>The account that has started the crawl.</summary>
+    /// <summary>The account (the identity of a client) that has started the crawl.</summary>
     public uint Account { get; init; }
 }

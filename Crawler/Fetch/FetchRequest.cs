@@ -13,7 +13,9 @@ public sealed record FetchRequest(CanonicalUrl Url)
     /// <summary>The Cookie header; empty for none.</summary>
     public string Cookies { get; init; } = "";
 
-    /// <summary>Whether a robots.txt or an index lists the URL as a sitemap. Then its name and its type do not matter.</summary>
+    /// <summary>
+    /// Whether a robots.txt or an index lists the URL as a sitemap. If so, it is read as a sitemap, whatever its name and content type.
+    /// </summary>
     internal bool IsSitemap { get; init; }
 
     /// <summary>Whether only the status matters, so that the body is not read.</summary>

@@ -30,8 +30,8 @@ public static class FetchRules
         };
 
     /// <summary>
-    /// Also allows the address and port of each URL that names loopback by address or as localhost. Use it for URLs that the operator
-    /// wrote.
+    /// Returns the settings with loopback access added for each URL whose host is a loopback address or localhost, limited to that address
+    /// and port. Use it only for URLs that the operator wrote.
     /// </summary>
     public static FetchSettings AllowingLoopbackOf(this FetchSettings settings, IEnumerable<string> urls)
     {
@@ -54,7 +54,10 @@ public static class FetchRules
             .OfType<string>()
             .Distinct();
 
-    /// <summary>Also sends the user and password of each URL that has some to its site, by basic authentication.</summary>
+    /// <summary>
+    /// Returns the settings with a Basic authentication header added for each URL that contains a user and password. The header goes only
+    /// to that URL's site.
+    /// </summary>
     public static FetchSettings WithCredentialsOf(this FetchSettings settings, IEnumerable<string> urls) =>
         settings with
         {

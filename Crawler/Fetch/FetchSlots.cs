@@ -6,7 +6,8 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>
 /// Limits the concurrent fetches of a crawl's partition on one node. A fetch that waits for a server keeps its slot, but frees its worker
 /// for another host. When all slots are taken, slow first attempts are preempted. Retries get their whole timeout, but only half of the
-/// slots. So unresponsive hosts cannot starve those that were not tried yet. Only the worker's loop uses it.
+/// slots. So unresponsive hosts cannot starve those that were not tried yet. Only the leasing loop of CrawlWorker uses it. A host is "due"
+/// when its rate limit allows the next request.
 /// </summary>
 internal sealed class FetchSlots : IDisposable
 {
@@ -68,7 +69,7 @@ internal sealed class FetchSlots : IDisposable
 
     /// <summary>
     /// Records whether a host without a running request was due at the last check. If not, a worker that becomes free does not wake the
-    /// loop.
+    /// leasing loop.
     /// </summary>
     public void Want(bool isWanted) => _isWanted = isWanted;
 

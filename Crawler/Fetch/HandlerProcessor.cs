@@ -6,7 +6,7 @@ using Wetware.Crawler.Scraping;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Calls the application's handler for each page, with a timeout. A failure affects only its page. Safe for concurrent use.
+/// Calls the application's handler for each page, with a timeout. A handler's failure affects only that page. Safe for concurrent use.
 /// </summary>
 internal sealed class HandlerProcessor(PageHandler handler, TimeSpan timeout, TimeProvider time) : IItemProcessor
 {

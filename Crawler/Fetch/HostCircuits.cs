@@ -28,7 +28,7 @@ internal sealed class HostCircuits(CrawlPlan plan)
     }
 
     /// <summary>
-    /// Records the outcome of a lease that started at <c>began</c>. Returns the milliseconds to pause the host if it is down; otherwise
+    /// Records the outcome of a visit that started at <c>began</c>. Returns the milliseconds to pause the host if it is down; otherwise
     /// null.
     /// </summary>
     public uint? Record(UrlTask task, Visit visit, ulong began, bool isProbe, bool hasAnswered)
@@ -69,7 +69,8 @@ internal sealed class HostCircuits(CrawlPlan plan)
             return circuit;
         }
 
-        // Forget only hosts that are up: one that is down must keep the start time of its outage. The frontier bounds the number of those.
+        // Forget only the hosts that are up: a host that is down must keep the start time of its outage. The number of such hosts is
+        // bounded by the number of queued URLs.
         if (_circuits.Count > 0 && _circuits.Count % CrawlLimits.CircuitsMax == 0)
         {
             foreach (var (name, _) in _circuits.Where(static one => !one.Value.IsDown))

@@ -5,9 +5,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// A distributed lock on a host, for crawls that do not share a rate limit for it because they put it in different lanes. The lock is a key
-/// that exists from before a request until the delay after it has passed. A crawl that finds the lock taken writes its name to a second
-/// key, the reservation, and is next. Both keys expire. Safe for concurrent use.
+/// A distributed lock on a host, for crawls that do not share a rate limit for it because they put it in different lanes (the rate-limited
+/// subqueues of a crawl's URL queue). The lock is a key that exists from before a request until the delay after it has passed. A crawl that
+/// finds the lock taken writes its name to a second key, the reservation, and is next. Both keys expire. Safe for concurrent use.
 /// </summary>
 internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
 {
@@ -37,7 +37,7 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
     /// </summary>
     /// <param name="leased">The URL.</param>
     /// <param name="delay">The delay of its lane.</param>
-    /// <param name="now">The replicated clock at the start of the lease.</param>
+    /// <param name="now">The time of the cluster's replicated clock, in milliseconds, when the URL was leased.</param>
     /// <param name="visit">The visit, which frees its worker while it waits; null if no worker runs it.</param>
     /// <param name="cancellationToken">Cancels the wait for the queues.</param>
     public async Task<CrawlDecision?> TakeAsync(

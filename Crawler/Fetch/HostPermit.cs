@@ -6,8 +6,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The cluster-wide permission for one request that is made outside a crawl. It consists of expiring keys: one of the host's slots and, if
-/// the request must be exclusive, also the key of <see cref="HostLock"/>. Not safe for concurrent use.
+/// The cluster-wide permission for one request that is made outside a crawl. It consists of expiring keys: one of the host's slots (a fixed
+/// set of keys, which limits concurrent requests) and, if the request must be exclusive, also the key of <see cref="HostLock"/>. Not safe
+/// for concurrent use.
 /// </summary>
 /// <param name="store">The replicated keys.</param>
 /// <param name="url">The URL.</param>
@@ -87,7 +88,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         return TransactAsync([.. end, .. rest, .. note], CancellationToken.None);
     }
 
-    /// <returns>Null if it has taken the permit.</returns>
+    /// <returns>Null if the permit was taken; otherwise what to wait for before the next attempt.</returns>
     private async Task<Blocker?> TryTakeAsync(CancellationToken stop)
     {
         // These local reads only avoid writing a hopeless transaction to the log. The transaction's own conditions decide.
@@ -150,7 +151,10 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
         return busy with { Milliseconds = Math.Min(busy.Milliseconds, HostLock.GraceMilliseconds) };
     }
 
-    /// <summary>The slot is held for the whole pause, but the lock only up to the longest time that crawls wait for each other.</summary>
+    /// <summary>
+    /// The operations that write the slot's key and, for an exclusive request, the lock's key. The slot lasts for the whole pause. The lock
+    /// lasts at most for the longest time that crawls wait for each other.
+    /// </summary>
     private QueueOperation[] Hold(byte[] value, uint life, uint pause)
     {
         var slot = QueueOperation.Put(_slot, value, life + pause);

@@ -64,7 +64,7 @@ internal sealed class Http1Stream(Stream inner) : SequentialStream(FileAccess.Re
     private static bool IsHeader(ReadOnlySpan<byte> line) =>
         line.IndexOf((byte)':') is > 0 and var colon && HeaderText.IsToken(Encoding.Latin1.GetString(line[..colon].TrimEnd((byte)' ')));
 
-    /// <summary>Browsers accept any case, version and number of spaces in a status line.</summary>
+    /// <summary>Repairs a status line, because browsers accept any case, version and number of spaces in it.</summary>
     private static ReadOnlySpan<byte> Mend(ReadOnlySpan<byte> status) =>
         status.StartsWith("HTTP/1."u8) && status[7..] is [_, (byte)' ', >= (byte)'0', ..] ? status
         : Encoding.Latin1.GetString(status).TrimStart(' ').Split(' ', 2) is [var version, var rest]

@@ -11,7 +11,7 @@ internal interface ICrawlObserver
     /// <summary>A request failed for a reason that may be temporary, and will be repeated.</summary>
     void Retried();
 
-    /// <summary>A lease expired before its visit was done. Another worker visits the URL.</summary>
+    /// <summary>A worker's lease (its temporary hold on a URL) expired before the visit was done. Another worker visits the URL.</summary>
     void LeaseLost();
 
     /// <summary>The queues did not answer.</summary>

@@ -10,7 +10,9 @@ internal interface ICrawlStore : IQueueCommands
 
     /// <summary>Waits until a queue probably has a message to lease. Waiting writes nothing to the log.</summary>
     /// <param name="queue">The queue.</param>
-    /// <param name="isIdleOnly">Whether only lanes without a lease count.</param>
+    /// <param name="isIdleOnly">
+    /// Whether to wait only for a message in a per-host subqueue (a lane) in which no message is leased at the moment.
+    /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
     Task WhenReadyAsync(QueueId queue, bool isIdleOnly, CancellationToken cancellationToken);
 

@@ -23,7 +23,7 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
 
     private ulong Now => (ulong)time.GetElapsedTime(0).TotalMilliseconds;
 
-    /// <summary>Sends at most one request for the URL. The body is valid as long as the memory permit.</summary>
+    /// <summary>Sends at most one request for the URL. The returned body is valid until <c>memory</c> is disposed.</summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async Task<Visit> FetchAsync(CanonicalUrl url, BodyPermit memory, CancellationToken stop)
     {
@@ -65,7 +65,7 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
 
     private SiteRules? Known(CanonicalUrl url) => _sites.GetValueOrDefault(url.Origin) is { } site && site.FreshUntil > Now ? site : null;
 
-    /// <summary>Returns null if a host stays busy.</summary>
+    /// <summary>Fetches the robots.txt of a page's site. Returns null if a host stays busy for too long to grant a request.</summary>
     private async Task<SiteRules?> ReadRobotsAsync(CanonicalUrl page, CancellationToken stop)
     {
         Invariant.Check(CanonicalUrl.TryResolve(page, "/robots.txt", out var url));

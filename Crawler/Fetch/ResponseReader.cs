@@ -70,7 +70,7 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
         }
     }
 
-    /// <summary>Passwords, given headers and the cookies of a login stay out of the archive.</summary>
+    /// <summary>Builds the exchange for the archive, without passwords, the user's headers and the cookies of a login.</summary>
     private Exchange ExchangeOf(CanonicalUrl url, HttpResponseMessage message, FetchResponse head, Body sent)
     {
         var asked =

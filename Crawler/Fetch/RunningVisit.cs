@@ -2,7 +2,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>A visit as its worker sees it. The visit reports when it waits for a server, and the worker can abort that wait.</summary>
+/// <summary>
+/// A visit in progress (the fetching and processing of one URL), as its worker sees it. The visit reports when it waits for a server, and
+/// the worker can abort that wait.
+/// </summary>
 /// <param name="message">Its lease.</param>
 /// <param name="started">The timestamp of its start.</param>
 /// <param name="bodies">Limits how many of the worker's visits hold a whole body.</param>
@@ -19,7 +22,9 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
 
     public Task Task { get; set; } = Task.CompletedTask;
 
-    /// <summary>Whether the visit must give its URL back, because retries have used up their share of the slots.</summary>
+    /// <summary>
+    /// Whether the visit must give its URL back, because retries already make up their allowed share of the concurrent visits.
+    /// </summary>
     public bool IsDeferred { get; init; }
 
     public bool IsRepeated => message.Attempts > 1;

@@ -9,7 +9,7 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeProvider time) : IItemProcessor, IDisposable
 {
-    /// <summary>The prefix of the error for a page whose extraction timed out. It may succeed on a machine with less load.</summary>
+    /// <summary>The prefix of the error for a page whose extraction timed out. It may succeed on a node with less load.</summary>
     public const string TooSlow = "extraction took longer than";
 
     /// <summary>The error of a page that may succeed with more free memory.</summary>

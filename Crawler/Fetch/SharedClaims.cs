@@ -8,8 +8,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Decides across all nodes which task reports a URL that the frontier alone cannot deduplicate: the target of redirects, or a sitemap.
-/// Such a URL has a claim, a key that names the task that owns it. Safe for concurrent use.
+/// Decides across all nodes which task (a queued URL) stores the result for a URL that the frontier (the crawl's URL queue) cannot
+/// deduplicate by itself: the target of redirects, or a sitemap. Such a URL has a claim, a key that names the task that owns it. Safe for
+/// concurrent use.
 /// </summary>
 /// <remarks>
 /// A page that is only linked needs no key. So a redirect first writes a tentative claim, then asks the frontier, and confirms the claim
@@ -131,7 +132,8 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     }
 
     /// <summary>
-    /// Adds the sitemaps that the crawl does not have yet. They enter the frontier without keys, so that its budgets do not count them.
+    /// Adds the sitemaps that the crawl does not have yet. They enter the frontier without deduplication keys, so that they do not count
+    /// against the limits on pages.
     /// </summary>
     /// <returns>The number of sitemaps that were refused because of the limit.</returns>
     public async Task<int> AddSitemapsAsync(IEnumerable<UrlTask> sitemaps, CancellationToken stop)

@@ -22,7 +22,10 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     /// <summary>Whether this node knows that the crawl has a cookie.</summary>
     public bool AreUsed => _areUsed;
 
-    /// <summary>Whether cookies can be stored per domain. Nodes at cluster level 1 look only for the cookies of a host.</summary>
+    /// <summary>
+    /// Whether cookies can be stored per domain. Nodes at cluster level 1 (the first version of the replicated behaviour) look only for the
+    /// cookies of a host.
+    /// </summary>
     private bool HasDomains => plan.Request.Level >= Protocol.FeatureLevel.CrawlOptions;
 
     /// <summary>Checks whether the crawl has any cookie. Call it once for each batch of leases, before their requests.</summary>

@@ -6,8 +6,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches each robots.txt once for the whole cluster. The first worker that needs the file claims it, uses its URL's lease to fetch it,
-/// and stores it under a key. Safe for concurrent use.
+/// Fetches each robots.txt once for the whole cluster. The first worker that needs the file claims it, fetches it in place of the URL that
+/// it has leased, and stores it under a key. Safe for concurrent use.
 /// </summary>
 internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore store, IFetcher fetcher, TimeProvider time)
 {
@@ -15,14 +15,17 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private const uint UnreachedAttemptsMax = 4;
     private const int SiteBytes = 200;
 
-    /// <summary>Sitemaps of a site that are recognized in the links of its start pages. All others are read too.</summary>
+    /// <summary>
+    /// The most sitemaps of a robots.txt that are remembered, so that links to them are recognized as sitemaps. Further sitemaps are still
+    /// read.
+    /// </summary>
     private const int SitemapsMax = 64;
     private const string Claim = "/claim";
     private const string More = "/more";
 
     /// <summary>
-    /// How long a host is paused while a redirect of its robots.txt waits for a lease of another host. After that, its next URL asks for
-    /// the file too.
+    /// How long a host is paused, in milliseconds, while its robots.txt redirects to another host and waits for its turn there. After that,
+    /// the next URL of the first host requests the file too.
     /// </summary>
     private const uint AwayMilliseconds = 1000;
     private readonly ConcurrentDictionary<string, SiteRules> _sites = new(StringComparer.Ordinal);
@@ -38,7 +41,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     /// </summary>
     public async Task<CrawlDecision?> FindRestAsync(LeasedUrl leased, ulong now, CancellationToken cancellationToken)
     {
-        // Check the expiry against this lease's clock too, because the key can be in a placement group with another clock.
+        // Check the expiry against this lease's clock too, because the key can be in another placement group (a shard of the cluster),
+        // which has its own clock.
         if (
             await store.GetAsync(Frontier.RestKeyOf(leased.Task.Next), cancellationToken).ConfigureAwait(false) is not { } key
             || key.Expires <= now
@@ -136,7 +140,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private QueueOperation Rest(ulong lane, uint milliseconds) => plan.Pace(new LaneRateLimit(lane, 0, 0, milliseconds));
 
     /// <summary>
-    /// Queues a URL again in the lane of the last redirect of its robots.txt, or in its own lane if <c>hops</c> is empty.
+    /// Queues a URL again in the lane (the per-host subqueue) of the last redirect of its robots.txt, or in its own lane if <c>hops</c> is
+    /// empty.
     /// </summary>
     private CrawlDecision Move(LeasedUrl leased, List<CanonicalUrl> hops, QueueOperation[] more) =>
         new(QueueCommand.Transact([.. plan.Continue(leased, leased.Task with { RobotsHops = hops }), .. more]));

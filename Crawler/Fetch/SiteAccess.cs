@@ -81,7 +81,8 @@ internal sealed class SiteAccess(FetchSettings settings)
     }
 
     /// <summary>
-    /// Whether a header stays out of the archive. After a login, the cookies that a site sets are as good as the password.
+    /// Whether a header must be left out of the archive. In a crawl with a login, that includes cookies, which give the same access as the
+    /// password.
     /// </summary>
     public bool IsSecret(string name) =>
         name == "Proxy-Authorization"

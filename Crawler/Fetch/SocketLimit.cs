@@ -19,7 +19,10 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
 
     private readonly Lock _gate = new();
 
-    /// <summary>Invariant: it is empty unless <see cref="RequestsMin"/> requests are in progress, whose ends admit the next ones.</summary>
+    /// <summary>
+    /// The requests that wait, in order. Invariant: it is empty unless at least <see cref="RequestsMin"/> requests are in progress, so one
+    /// of them will end and admit the next.
+    /// </summary>
     private readonly LinkedList<TaskCompletionSource> _waiting = new();
     private long _tightUntil;
     private int _requests;
@@ -33,7 +36,9 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
 
     private static long Now => (long)TimeProvider.System.GetElapsedTime(0).TotalMilliseconds;
 
-    /// <summary>Waits until the process can afford a request, which counts until it is disposed of.</summary>
+    /// <summary>
+    /// Waits until the process has descriptors for a further request. The request counts as in progress until the result is disposed.
+    /// </summary>
     public async ValueTask<Request> EnterAsync(CancellationToken cancellationToken)
     {
         LinkedListNode<TaskCompletionSource> waiter;

@@ -4,7 +4,8 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// Spills the rest of a download to a temporary file when there is no memory for it. Its file has no name, so it cannot outlive the
-/// process. Invariant: the first <c>_stored</c> bytes are in the file and count for the node, and the others are in the chunk.
+/// process. Invariant: the first <c>_stored</c> bytes are in the file and are charged to the node's budget for temporary files, and the
+/// others are in <c>_chunk</c>.
 /// </summary>
 internal sealed class SpilledBytes(CrawlBudget budget, uint account) : IDisposable
 {

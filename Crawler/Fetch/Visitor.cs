@@ -5,7 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Uses the lease of a URL: checks robots.txt and traps, and drives a <see cref="VisitMachine"/>. Safe for concurrent use.
+/// Visits one leased URL: checks robots.txt and crawler traps, and drives a <see cref="VisitMachine"/>. A lease is a worker's exclusive
+/// hold on a URL, and its permission to send a request to the host. Safe for concurrent use.
 /// </summary>
 internal sealed class Visitor
 {
@@ -37,13 +38,14 @@ internal sealed class Visitor
     public CrawlStep Step { get; }
 
     /// <summary>
-    /// Returns the milliseconds since another crawl ran that puts the same hosts in different lanes, and so does not share their rate
-    /// limits.
+    /// Returns the milliseconds since another crawl last ran that groups hosts into different lanes (rate-limited subqueues), and so does
+    /// not share their rate limits with this crawl.
     /// </summary>
     public Func<double> SinceOtherLanes { get; init; } = static () => double.PositiveInfinity;
 
     /// <summary>
-    /// Checks whether other nodes have stored cookies or claims. Call it once for each batch of leases, before their visits.
+    /// Checks whether other nodes have stored cookies, or claims (keys that say which task reports the target of a redirect). Call it once
+    /// for each batch of leases, before their visits.
     /// </summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public Task CatchUpAsync() => Task.WhenAll(_cookies.CatchUpAsync(), _claims.CatchUpAsync());
@@ -240,7 +242,7 @@ internal sealed class Visitor
         }
     }
 
-    /// <summary>Takes the items, the sitemaps and the links of a response.</summary>
+    /// <summary>Extracts the items, the sitemaps and the links of a response, and returns the decision that ends the lease.</summary>
     private async ValueTask<CrawlDecision> ReadAsync(
         LeasedUrl leased,
         Visit visit,
@@ -273,8 +275,8 @@ internal sealed class Visitor
     }
 
     /// <summary>
-    /// Reads the links of a page. Links that need several commands take as much memory as a large body, so they need the permit for one. If
-    /// another visit holds it, this returns null, so that the links are not kept in memory during the wait.
+    /// Reads the links of a page. Returns null if they would fill several commands and another visit holds the permit for a large body. So
+    /// many links take as much memory as a large body, and must not be kept in memory during the wait for that permit.
     /// </summary>
     private PageLinks? TryRead(UrlTask task, Visit visit, BodyPermit permit)
     {

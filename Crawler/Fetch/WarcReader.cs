@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>Reads the pages of a WARC file.</summary>
 internal static class WarcReader
 {
-    /// <summary>Bytes of the head of a record. A longer one shows that the file is no archive.</summary>
+    /// <summary>The longest header of a record, in bytes. A longer one shows that the file is not a WARC file.</summary>
     private const int HeadBytesMax = 1 << 20;
 
     private const int ChunkBytes = 64 << 10;

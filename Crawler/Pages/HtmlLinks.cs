@@ -48,7 +48,9 @@ internal static partial class HtmlLinks
     [GeneratedRegex("""xmlns:[\w.-]{1,64}\s{0,8}=\s{0,8}["']http://www\.w3\.org/1999/xhtml["']""", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Declaration();
 
-    /// <summary>The first base element also applies to the links before it.</summary>
+    /// <summary>
+    /// Sets the page's base URL from its first base element. This needs its own pass, because the base also applies to the links before it.
+    /// </summary>
     private static void ReadBase(HtmlScanner scanner, PageDraft page)
     {
         while (scanner.MoveNext())
@@ -61,7 +63,9 @@ internal static partial class HtmlLinks
         }
     }
 
-    /// <summary>The document in a srcdoc attribute is HTML in UTF-8, and starts with the base of its page.</summary>
+    /// <summary>
+    /// Reads the links of the document in a srcdoc attribute. That document is HTML in UTF-8, and inherits the base URL of its page.
+    /// </summary>
     private static void ReadFrame(string? html, PageDraft page)
     {
         if (html is null || page.Frames == Limits.FramesMax)

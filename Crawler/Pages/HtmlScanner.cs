@@ -13,7 +13,9 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
 {
     private const string SectionStart = "<![CDATA[";
 
-    /// <summary>Characters of markup in which the label of a link is sought, with room for an icon.</summary>
+    /// <summary>
+    /// The most characters of markup that are searched for the label of a link. The limit leaves room for an icon before the text.
+    /// </summary>
     private const int LabelCharactersMax = 1024;
 
     private ReadOnlySpan<char> _rest = text;

@@ -4,8 +4,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Pages;
 
 /// <summary>
-/// Recognizes the links that end a login, and the pages that ask for one. A whole part of a URL or a whole label must match, so that
-/// /catalog-outlet and "How to log out safely" stay pages.
+/// Recognizes sign-out links and sign-in pages. A whole part of a URL or a whole label must match, so that /catalog-outlet and "How to log
+/// out safely" count as ordinary pages.
 /// </summary>
 internal static partial class Login
 {

@@ -6,8 +6,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Pages;
 
 /// <summary>
-/// Collects what the headers and the body of one page say.
-/// Invariant: the links are distinct, and within the limits of their number and their characters.
+/// Collects the links, title and robots directives from the headers and the body of one page. Invariant: the links are distinct, and within
+/// the limits on their number and their total length.
 /// </summary>
 internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 {
@@ -61,7 +61,10 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 
     public bool ListsSitemaps { get; set; }
 
-    /// <summary>The number of srcdoc attributes around the next elements. They add links, but do not describe the page.</summary>
+    /// <summary>
+    /// The nesting depth of srcdoc documents at the current element. Elements inside one add links, but do not set the page's own
+    /// properties, such as its canonical URL.
+    /// </summary>
     public int Frames { get; set; }
 
     public bool Follows(LinkKinds kind) => (settings.Follow & kind) != 0;

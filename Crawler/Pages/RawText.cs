@@ -38,7 +38,10 @@ internal static class RawText
         }
     }
 
-    /// <summary>Inside a comment of a script, a script element may open and close without ending the outer one.</summary>
+    /// <summary>
+    /// Finds the end of a script's content. Inside an HTML comment in the script, a nested script element may open and close without ending
+    /// the outer one.
+    /// </summary>
     private static int EndOfScript(ReadOnlySpan<char> text)
     {
         var inComment = false;

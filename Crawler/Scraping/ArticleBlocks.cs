@@ -12,7 +12,10 @@ internal sealed class ArticleBlocks
     private readonly PageTree _tree;
     private readonly TextContext[] _contexts;
 
-    /// <summary>For each text node, the number of characters before it that Readability has assigned to the article.</summary>
+    /// <summary>
+    /// For each text node, the number of characters before it that Readability (Mozilla's algorithm for finding an article) has assigned to
+    /// the article.
+    /// </summary>
     private readonly int[] _foundBefore;
 
     /// <summary>For each text node, the number of all characters before it.</summary>
@@ -136,7 +139,10 @@ internal sealed class ArticleBlocks
         (string, string?) KindOf(int index) => (_tree[index].Element.LocalName, _tree[index].Element.ClassName);
     }
 
-    /// <summary>A link within the page counts only in a list, which is then a table of contents.</summary>
+    /// <summary>
+    /// Whether an element counts as a link. A link to a fragment of the same page counts only in a list item, where it suggests a table of
+    /// contents.
+    /// </summary>
     private static bool IsLink(IElement element, IElement block) =>
         element.LocalName == "a" && element.GetAttribute("href") is { } target && (target is not ['#', _, ..] || block.LocalName == "li");
 

@@ -3,9 +3,9 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Chooses the blocks of an article. It starts with those that Readability has found, and removes those whose markup, links or wording
-/// suggest boilerplate. It adds what Readability tends to miss: further parts of the text, code, tables, notes, the title and the lead
-/// paragraph.
+/// Chooses the blocks of an article. It starts with those that Readability (Mozilla's algorithm for finding an article) has found, and
+/// removes those whose markup, links or wording suggest boilerplate. It adds what Readability tends to miss: further parts of the text,
+/// code, tables, notes, the title and the lead paragraph.
 /// </summary>
 internal sealed class ArticleBody
 {
@@ -40,7 +40,9 @@ internal sealed class ArticleBody
     /// <summary>Marks the blocks that stay, and returns whether they have running text.</summary>
     /// <param name="tree">The page.</param>
     /// <param name="page">Its blocks.</param>
-    /// <param name="isStrict">Whether only the body counts.</param>
+    /// <param name="isStrict">
+    /// Whether to keep only the running text, without additions such as the title, the lead paragraph and notes.
+    /// </param>
     /// <param name="isDeclared">Whether the page says that it is an article. If not, its links and short lines may be content.</param>
     public static bool Choose(PageTree tree, ArticleBlocks page, bool isStrict, bool isDeclared)
     {

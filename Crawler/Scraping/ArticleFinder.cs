@@ -6,24 +6,26 @@ using SmartReader;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Asks SmartReader, a port of Mozilla's Readability, which texts of a page belong to its article. The library rebuilds what it reads, so
-/// it gets a copy in which each text has its number, and which has no URL.
+/// Asks SmartReader, a port of Mozilla's Readability, which texts of a page belong to its article. The library rebuilds the document that
+/// it reads. So it gets a copy without URLs, in which the text nodes are tagged with their indexes in the original.
 /// </summary>
 internal sealed class ArticleFinder
 {
-    /// <summary>Paragraphs of an article that is more than a teaser.</summary>
+    /// <summary>The fewest paragraphs of an article element that counts as a whole article, and not as a teaser.</summary>
     private const int ParagraphsMin = 5;
 
     private readonly StringBuilder _copy = new("<!doctype html>");
     private readonly PageTree _tree;
     private long _cost;
 
-    /// <summary>The number of the element after the first whole article.</summary>
+    /// <summary>The index of the first element after the first whole article; null until one is found.</summary>
     private int? _firstEnd;
 
     private ArticleFinder(PageTree tree) => _tree = tree;
 
-    /// <summary>The numbers of the article's texts; empty if the page has no article, or is too large for the library.</summary>
+    /// <summary>
+    /// The indexes of the text nodes that belong to the article; empty if the page has no article, or is too large for the library.
+    /// </summary>
     public static HashSet<int> Find(PageTree tree)
     {
         var (finder, kept) = (new ArticleFinder(tree), new HashSet<int>());

@@ -3,8 +3,8 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// A list of CSS selectors, each with what it takes of an element. <c>::text</c> and <c>::attr(name)</c> mean what they mean in Scrapy.
-/// Safe for concurrent use.
+/// A list of CSS selectors, each with a suffix that says what to extract from a matching element. <c>::text</c> and <c>::attr(name)</c>
+/// mean what they mean in Scrapy. Safe for concurrent use.
 /// </summary>
 internal sealed class FieldSelector
 {
@@ -37,7 +37,7 @@ internal sealed class FieldSelector
     /// <summary>Whether it takes the text of an element as a browser shows it.</summary>
     public bool TakesWords => Array.Exists(_choices, static one => one.Take == Take.Words);
 
-    /// <summary>The numbers of the matching elements within an element, which can match too.</summary>
+    /// <summary>The indexes of the matching elements within the element <c>scope</c>, which can itself match.</summary>
     public IEnumerable<int> Elements(PageTree tree, int scope) => Matches(tree, scope).Select(static match => match.Element);
 
     /// <summary>The values within an element, each once, in the order of the document.</summary>
@@ -161,9 +161,12 @@ internal sealed class FieldSelector
         return matches.OrderBy(static one => (one.Text, one.Element, one.Attribute, one.Take));
     }
 
-    /// <summary>One selector of the list. A deep one also takes from the elements within its matches.</summary>
+    /// <summary>One selector of the list. With <c>IsDeep</c>, values are also extracted from the descendants of its matches.</summary>
     private sealed record Choice(SelectorChain Chain, bool IsDeep, Take Take, string Name);
 
-    /// <summary>A text, an element or an attribute. Its numbers sort in the order of the document: a text follows the tags before it.</summary>
+    /// <summary>
+    /// A matched text node, element or attribute. Sorting by its indexes gives document order: a text node sorts after the tags that
+    /// precede it.
+    /// </summary>
     private sealed record Match(int Text, int Element, int Attribute, Take Take);
 }

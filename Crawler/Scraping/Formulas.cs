@@ -2,7 +2,10 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Finds formulas. Their renderers write one up to three times: as its source, as MathML, and as positioned glyphs.</summary>
+/// <summary>
+/// Finds mathematical formulas. A renderer can write the same formula into a page up to three times: as its source, as MathML, and as
+/// positioned glyphs.
+/// </summary>
 internal static class Formulas
 {
     /// <summary>The formula that an element stands for; null if it is none.</summary>

@@ -3,19 +3,20 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Reveals content that is in the HTML, but that only a script would show. This changes the document, so its tree must be numbered again.
+/// Reveals content that is in the HTML, but that only a script would show. This changes the document, so its PageTree, which indexes the
+/// elements, must be rebuilt.
 /// </summary>
 internal static class HiddenContent
 {
-    /// <summary>The longest text of a noscript element, in characters, that counts as a mere request to enable scripts.</summary>
+    /// <summary>The longest text of a noscript element, in characters, that can count as a mere notice to enable scripts.</summary>
     private const int NoticeCharactersMax = 400;
 
     /// <summary>Whether a page can have parts for <see cref="PlaceStreamed"/>.</summary>
     public static bool MayBeStreamed(ReadOnlySpan<char> html) => html.Contains("<template id=", StringComparison.Ordinal);
 
     /// <summary>
-    /// Does what the scripts of React's streaming do: the hidden element S:1 takes the place of the template B:1 with its placeholder, or
-    /// of the template P:1. Returns whether the page has any.
+    /// Does what the scripts of React's streamed rendering would do. The hidden element with the id S:1 replaces the template B:1 and its
+    /// placeholder, or the template P:1. Returns whether the page was changed.
     /// </summary>
     public static bool PlaceStreamed(PageTree tree)
     {
@@ -45,7 +46,7 @@ internal static class HiddenContent
         return isChanged;
     }
 
-    /// <summary>Shows the hidden elements and those for browsers without scripts. Returns whether the page has any with text.</summary>
+    /// <summary>Unhides the hidden elements and the noscript elements that have text. Returns whether the page was changed.</summary>
     public static bool Reveal(PageTree tree)
     {
         var isChanged = false;
@@ -80,7 +81,10 @@ internal static class HiddenContent
         element.TextContent.Trim() is { Length: <= NoticeCharactersMax } text
         && text.Contains("script", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>A placeholder ends at the comment /$. It can have further pairs of such comments in it.</summary>
+    /// <summary>
+    /// Removes React's placeholder after a template. It extends from the HTML comment "$?" to the matching comment "/$", and can contain
+    /// nested pairs.
+    /// </summary>
     private static void RemovePlaceholder(IElement place)
     {
         if (place.PreviousSibling is not IComment { Data: "$?" })

@@ -8,7 +8,7 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>The items of one page as JSON, within the limits of their number and size.</summary>
 internal sealed class ItemList
 {
-    /// <summary>Items are stored with few escapes. Whoever puts them into a page or a terminal escapes them there.</summary>
+    /// <summary>Items are stored with minimal JSON escaping. Code that shows them in HTML or a terminal must escape them itself.</summary>
     private static readonly JsonSerializerOptions s_compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private readonly List<string> _items = [];
     private long _bytes;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Where the fields of an item start.</summary>
-/// <param name="Element">The number of the element for selectors.</param>
-/// <param name="Json">The value for paths; null for the JSON scripts of the page.</param>
+/// <summary>The starting point from which the selectors and JSONPaths of one item's fields are evaluated.</summary>
+/// <param name="Element">The index, in document order, of the element in which CSS selectors search.</param>
+/// <param name="Json">The root value for JSONPaths; null to use the JSON scripts of the page.</param>
 internal readonly record struct ItemScope(int Element, JsonNode? Json);

@@ -2,10 +2,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>The main content of a page as text or Markdown. It may change the document, so selectors must come first.</summary>
+/// <summary>The main content of a page as text or Markdown. Finding it may change the document, so evaluate the selectors first.</summary>
 internal sealed class MainText
 {
-    /// <summary>Characters of visible text that may be only a placeholder.</summary>
+    /// <summary>The most characters of visible text that may be only a placeholder for hidden content.</summary>
     private const int TinyCharactersMax = 300;
 
     /// <summary>Hidden content replaces such a placeholder if it has at least this many more characters.</summary>

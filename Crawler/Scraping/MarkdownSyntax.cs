@@ -29,7 +29,10 @@ internal static partial class MarkdownSyntax
     )]
     private static partial Regex Special { get; }
 
-    /// <summary>A bare URL becomes a link up to the next space, with the escapes and the markup in it.</summary>
+    /// <summary>
+    /// Matches the part of a bare URL that must be escaped. A renderer would otherwise link the URL up to the next space, including any
+    /// escapes and markup in it.
+    /// </summary>
     [GeneratedRegex(@"(:(?=//)|(?<=www)\.)(?![^ \\]{0,256} )", RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase, Timeout.Infinite)]
     private static partial Regex Autolink { get; }
 
@@ -44,7 +47,7 @@ internal static partial class MarkdownSyntax
 
     public static string Inline(List<TextRun> runs, bool isCell) => Render(CollectionsMarshal.AsSpan(runs), Layer.Link, isCell, ' ', ' ');
 
-    /// <summary>More backticks than the code has in a row.</summary>
+    /// <summary>A code fence of at least <c>least</c> backticks that is longer than any run of backticks in the code.</summary>
     public static string FenceFor(string code, int least)
     {
         var run = 0;
@@ -67,7 +70,10 @@ internal static partial class MarkdownSyntax
             _ => null,
         };
 
-    /// <summary>Writes runs that agree in the styles outside a layer, between two characters.</summary>
+    /// <summary>
+    /// Renders runs of text that share all styles outside <c>layer</c>. <c>before</c> and <c>after</c> are the adjacent characters, which
+    /// decide whether Markdown delimiters would work.
+    /// </summary>
     private static string Render(ReadOnlySpan<TextRun> runs, Layer layer, bool isCell, char before, char after)
     {
         var text = new StringBuilder();

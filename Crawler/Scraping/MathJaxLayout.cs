@@ -4,7 +4,10 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Reads the HTML or the SVG of MathJax 3 back as MathML. Both name its elements, and give each glyph by its code.</summary>
+/// <summary>
+/// Reads the HTML or the SVG of MathJax 3 back as MathML. Both forms carry the names of the MathML elements, and the code point of each
+/// glyph.
+/// </summary>
 internal sealed class MathJaxLayout(IDocument document, PageTree tree)
 {
     /// <summary>The mathematical italic A. The other capitals and the small letters follow it.</summary>

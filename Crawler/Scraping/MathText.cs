@@ -3,7 +3,10 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Writes MathML on one line. Brackets replace what the layout shows, so the value stays: (a+b)/2, 3 1/2, (1/2)x.</summary>
+/// <summary>
+/// Writes MathML as plain text on one line. Brackets replace the grouping that the layout shows, so the meaning is kept: (a+b)/2, 3 1/2,
+/// (1/2)x.
+/// </summary>
 internal sealed class MathText(PageTree tree)
 {
     public const string Overline = "\u203E";

@@ -9,10 +9,15 @@ internal static partial class PageKind
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
     private const string Type = @"(""@type""\s{0,8}:[\s\[]{0,32}""|schema\.org/)";
 
-    /// <summary>Pieces of code, defined terms, or headings that link to themselves, that make a page a manual.</summary>
+    /// <summary>
+    /// The fewest signs that make a page a manual. Signs are pieces of code, defined terms, and headings that link to themselves.
+    /// </summary>
     private const int ManualSignsMin = 3;
 
-    /// <summary>A page counts as a list if links make up more than this share of its content, or teasers of its article.</summary>
+    /// <summary>
+    /// A page counts as a list if more than this share of its content is links, or more than this share of its article is teasers for other
+    /// pages.
+    /// </summary>
     private const double ListShareMin = 0.6;
 
     [Flags]
@@ -103,8 +108,8 @@ internal static partial class PageKind
             return false;
         }
 
-        // Readability finds an article in any page. In a list page, that article is a small part of the content, or much of the content is
-        // links.
+        // Readability, Mozilla's extraction algorithm, finds an article in any page. In a list page, that article is a small part of the
+        // content, or much of the content is links.
         return isStrict
             || (
                 claims.HasFlag(Claims.Dated) ? wide.ArticleShare >= 0.15

@@ -68,8 +68,9 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
     }
 
     /// <summary>
-    /// An open table moves stray content before itself, and the end tag of a formatting element moves the blocks in it (WHATWG HTML,
-    /// "foster parenting" and "adoption agency algorithm").
+    /// Whether further parsing can only append to the document. It cannot be assumed while a table or a formatting element is open: a table
+    /// moves stray content before itself, and the end tag of a formatting element moves the blocks in it (WHATWG HTML, "foster parenting"
+    /// and "adoption agency algorithm").
     /// </summary>
     private static bool OnlyAppends(IDocument document)
     {

@@ -4,7 +4,10 @@ using AngleSharp.Html.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Writes elements as plain text or as GitHub Flavored Markdown. What a browser shows apart stays apart.</summary>
+/// <summary>
+/// Writes elements as plain text or as GitHub Flavored Markdown. Texts that a browser displays separately are separated by spaces or line
+/// breaks.
+/// </summary>
 internal sealed class PageText
 {
     /// <summary>The largest number of a list item (CommonMark, section 5.2).</summary>
@@ -18,7 +21,10 @@ internal sealed class PageText
     private TextStyle _style;
     private Flow _flow;
 
-    /// <summary>Where the last numbered item has ended, the number that a renderer would give the next one, and its delimiter.</summary>
+    /// <summary>
+    /// The state after the last numbered list item: its end in the output, the number that a Markdown renderer would give the next item,
+    /// and its delimiter.
+    /// </summary>
     private (int End, long Next, char Delimiter) _numbered = (-1, 0, '.');
 
     private PageText(PageTree tree, MainContent? content, bool isMarkdown) => (_tree, _content, _isMarkdown) = (tree, content, isMarkdown);
@@ -378,7 +384,7 @@ internal sealed class PageText
         }
     }
 
-    /// <summary>The content of a field or a cell. If that is only icons, their labels.</summary>
+    /// <summary>The content of a field or a table cell. If it has no text, the labels of its icons.</summary>
     private string CellOf(IElement element, Flow flow)
     {
         if (LineOf(element, flow) is { Length: > 0 } line)
@@ -426,7 +432,9 @@ internal sealed class PageText
         }
     }
 
-    /// <summary>A link that can be followed. Others, such as scripts, stay text.</summary>
+    /// <summary>
+    /// Resolves a reference to an http, https or mailto URL. Returns null for others, such as javascript:, which are written as plain text.
+    /// </summary>
     private string? Target(string? reference) =>
         _tree.Resolve(reference) is { } url && url.Split(':', 2)[0] is "http" or "https" or "mailto" ? url : null;
 }

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Collects inline content, and collapses its white space. Invariant: it neither starts nor ends with a gap.</summary>
+/// <summary>
+/// Collects inline content, and collapses its white space. Invariant: the content neither starts nor ends with a space or a line break.
+/// </summary>
 internal sealed class Paragraph
 {
     private static readonly SearchValues<char> s_spaces = SearchValues.Create(" \t\n\f\r\u00A0");

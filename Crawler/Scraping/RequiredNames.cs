@@ -30,7 +30,10 @@ internal sealed partial class RequiredNames(string selectors)
         }
     }
 
-    /// <summary>Each name up to its first unusual character. A comment could hide a name.</summary>
+    /// <summary>
+    /// The class names and ids in a selector, each up to its first character other than an ASCII letter, a digit, "-" or "_". Empty if the
+    /// selector has a comment, which could hide a name.
+    /// </summary>
     private static string[] NamesOf(string selector) =>
         selector.Contains("/*", StringComparison.Ordinal)
             ? []

@@ -11,10 +11,12 @@ internal static class ScrapeLimits
     /// <summary>Elements of a page, each of which takes some hundred bytes.</summary>
     public const int ElementsMax = 150_000;
 
-    /// <summary>MiB that the parser allocates for a page, with its garbage: enough for some megabytes of dense markup.</summary>
+    /// <summary>
+    /// The most MiB that the parser may allocate for a page, including garbage. It is enough for some megabytes of dense markup.
+    /// </summary>
     public const int TreeMebibytesMax = 128;
 
-    /// <summary>Attributes of a tag. The parser compares each with all others.</summary>
+    /// <summary>The most attributes of a tag. The parser compares each with all others, so the cost is quadratic.</summary>
     public const int AttributesMax = 512;
 
     /// <summary>Values of a JSON text, each of which takes about a hundred bytes.</summary>
@@ -39,15 +41,18 @@ internal static class ScrapeLimits
     public const int NameCharactersMax = 64;
 
     /// <summary>
-    /// The work of finding an article, as the sum of the depths of all nodes: a second or two. A page with more gets no error, and only
-    /// its markup says what its main content is.
+    /// The most work for finding an article, measured as the sum of the depths of all nodes: a second or two. A page above this limit gets
+    /// no error; its main content is then chosen from its markup alone.
     /// </summary>
     public const int ArticleCostMax = 300_000;
 
-    /// <summary>Characters that cost as much as a node.</summary>
+    /// <summary>The number of characters that count as one unit of <c>ArticleCostMax</c>.</summary>
     public const int ArticleCharactersPerCost = 100;
 
-    /// <summary>Pairs of siblings that cost as much as a node. The library finds the next sibling by a search.</summary>
+    /// <summary>
+    /// The number of pairs of siblings that count as one unit of <c>ArticleCostMax</c>. They cost time because the library finds the next
+    /// sibling by a linear search.
+    /// </summary>
     public const int ArticleSiblingPairsPerCost = 100;
 
     /// <summary>Pages of up to this many characters are not checked for time and memory at each token.</summary>

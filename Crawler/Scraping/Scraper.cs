@@ -4,7 +4,9 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Makes the items of a page in HTML or JSON. Only this folder uses the HTML library. Safe for concurrent use.</summary>
+/// <summary>
+/// Extracts the items of a page in HTML or JSON. No code outside this folder uses the HTML library. Safe for concurrent use.
+/// </summary>
 internal sealed class Scraper
 {
     /// <summary>The error of a response in JSON that lacks the list of the items, as <c>{"error": "slow down"}</c> does.</summary>

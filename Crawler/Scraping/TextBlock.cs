@@ -6,10 +6,10 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>A paragraph, a heading, an entry of a list or a cell: texts that a browser shows together.</summary>
 internal sealed class TextBlock(int owner, IElement element, bool isUnit)
 {
-    /// <summary>Characters of a block that is running text, whatever it ends with.</summary>
+    /// <summary>The length in characters from which a block counts as running text, even if it does not end like a sentence.</summary>
     private const int ProseCharactersMin = 140;
 
-    /// <summary>Characters of a sentence.</summary>
+    /// <summary>The length in characters from which a block that ends like a sentence counts as running text.</summary>
     private const int SentenceCharactersMin = 40;
 
     private readonly StringBuilder _text = new();
@@ -17,12 +17,12 @@ internal sealed class TextBlock(int owner, IElement element, bool isUnit)
     private int _doubted;
     private int _foreign;
 
-    /// <summary>The number of the innermost block element around it.</summary>
+    /// <summary>The index, in document order, of the innermost block element that contains the block.</summary>
     public int Owner => owner;
 
     public IElement Element => element;
 
-    /// <summary>The numbers of its texts that are not only white space.</summary>
+    /// <summary>The indexes of the block's text nodes that are not only white space.</summary>
     public List<int> Texts { get; } = [];
 
     public string Text => field ??= _text.ToString().Trim();
@@ -48,7 +48,9 @@ internal sealed class TextBlock(int owner, IElement element, bool isUnit)
     /// <summary>Whether it is a part of a list or of a quotation.</summary>
     public bool IsEntry => element.LocalName is "li" or "dt" or "dd" || element.ParentElement?.LocalName is "li" or "dd" or "blockquote";
 
-    /// <summary>Whether Readability has assigned more than half of the block to the article.</summary>
+    /// <summary>
+    /// Whether Readability (Mozilla's algorithm for finding an article) has assigned more than half of the block to the article.
+    /// </summary>
     public bool IsFound => 2 * _found > Length;
 
     /// <inheritdoc cref="TextContext.IsDoubted"/>

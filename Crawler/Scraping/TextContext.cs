@@ -3,10 +3,10 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>What the enclosing elements of a text node say about its role in the page.</summary>
 internal readonly record struct TextContext
 {
-    /// <summary>The number of the innermost block element.</summary>
+    /// <summary>The index, in document order, of the innermost block element.</summary>
     public int Block { get; init; }
 
-    /// <summary>The number of the outermost code block or data table, which is kept or dropped as a whole; 0 for none.</summary>
+    /// <summary>The index of the outermost code block or data table, which is kept or dropped as a whole; 0 for none.</summary>
     public int Unit { get; init; }
 
     /// <summary>Whether a browser does not show it.</summary>

@@ -9,7 +9,7 @@ namespace Wetware.Crawler.Scraping;
 /// </summary>
 internal static partial class Twins
 {
-    /// <summary>Nodes of a twin. Larger elements are not compared, so that the cost stays linear.</summary>
+    /// <summary>The most nodes of an element that can be a twin. Larger elements are not compared, so that the cost stays linear.</summary>
     private const int NodesMax = 48;
 
     [GeneratedRegex(

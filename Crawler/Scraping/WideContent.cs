@@ -3,23 +3,28 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Chooses all that may be the content of a page. Readability finds articles well, but alone it drops code, tables, lists of links and
-/// whole sections of other pages. So it only says where the content is. Within that, an element is left out only if its markup also
-/// suggests clutter.
+/// Chooses all that may be the content of a page. Readability, Mozilla's extraction algorithm, finds articles well, but on other kinds of
+/// pages it drops code, tables, lists of links and whole sections. So it is used only to locate the content. Within that area, an element
+/// is left out only if its markup also suggests clutter.
 /// </summary>
 internal sealed class WideContent
 {
-    /// <summary>Characters of prose that make an article. A page with less keeps all that its markup calls content.</summary>
+    /// <summary>
+    /// The fewest characters of prose that count as an article. For a page with fewer, everything that its markup marks as content is kept.
+    /// </summary>
     private const int ArticleCharactersMin = 400;
 
-    /// <summary>Characters of paragraphs and lists beside an article that show that its text continues there. Less than this is not worth leaving out of a main element.</summary>
+    /// <summary>
+    /// The fewest characters of paragraphs and lists next to an article that show that its text continues there. Less than this is not
+    /// worth leaving out of a main element.
+    /// </summary>
     private const int FlowCharactersMin = 200;
 
-    /// <summary>Characters of a teaser, which are more than a label and less than a section.</summary>
+    /// <summary>The range of lengths of a teaser for another page, in characters: longer than a label and shorter than a section.</summary>
     private const int TeaserCharactersMin = 25;
     private const int TeaserCharactersMax = 1200;
 
-    /// <summary>Teasers side by side that make a list.</summary>
+    /// <summary>The fewest similar sibling teasers that count as a list.</summary>
     private const int TeasersMin = 3;
 
     private readonly PageTree _tree;
@@ -201,7 +206,10 @@ internal sealed class WideContent
     /// <summary>The innermost element with all of the article.</summary>
     private int Narrow(int frame) => Shown(frame).Last(i => _weights[i].Article == _weights[frame].Article);
 
-    /// <summary>The outermost element in which the content continues beside the article.</summary>
+    /// <summary>
+    /// Widens the content from <c>root</c> towards <c>frame</c>, and returns the outermost ancestor in which the text continues next to the
+    /// article.
+    /// </summary>
     private int Widen(int root, int frame)
     {
         for (var inner = root; inner != frame; inner = _tree[inner].Parent)

@@ -13,7 +13,8 @@ internal static partial class Surt
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
 
     /// <summary>
-    /// Session parameters, in the order in which they are removed. Each matches the last one, whatever precedes its name.
+    /// Session parameters, in the order in which they are removed. Each expression matches the last occurrence of its parameter, whatever
+    /// precedes the name.
     /// </summary>
     private static readonly Regex[] s_sessions = Array.ConvertAll(
         [

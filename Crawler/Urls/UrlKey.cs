@@ -3,7 +3,9 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Urls;
 
-/// <summary>Gives URLs that differ only in ways that a crawl ignores the same text.</summary>
+/// <summary>
+/// Computes the deduplication key of a URL. URLs that differ only in ways that the crawl's normalization ignores get the same key.
+/// </summary>
 internal static class UrlKey
 {
     public static string Of(string origin, ReadOnlySpan<char> pathAndQuery, UrlNormalization rules)
