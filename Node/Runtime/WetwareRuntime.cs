@@ -52,7 +52,7 @@ public class WetwareRuntime : IAsyncDisposable
     /// </summary>
     public Task Completion => _supervisor.Completion;
 
-    /// <summary>The status of the first Raft group, and of the others in which this node votes.</summary>
+    /// <summary>The status of Raft group 1, which every member replicates, and of the others in which this node votes.</summary>
     public IReadOnlyList<Protocol.GroupStatus> Groups => _supervisor.Run.Groups;
 
     /// <summary>
@@ -70,8 +70,8 @@ public class WetwareRuntime : IAsyncDisposable
     public IReadOnlyList<HealthCondition> Conditions => CheckHealth().Conditions;
 
     /// <summary>
-    /// Whether a rollout may stop the next copy, as the health check "wetware" says: this node has caught up, has all replicas and votes
-    /// that are planned for it, and its state machines run.
+    /// Whether a rollout may go on to stop the next instance of the application, as the health check "wetware" says: this node has caught
+    /// up, has all replicas and votes that are planned for it, and its state machines run.
     /// </summary>
     public bool IsReady => CheckHealth().IsReady;
 
@@ -100,7 +100,7 @@ public class WetwareRuntime : IAsyncDisposable
     ) => CreateAndStartAsync(static supervisor => new WetwareRuntime(supervisor), options, logs, cancellationToken);
 
     /// <summary>
-    /// Returns when every group knows its leader and has applied everything that the leader had when they met. Until then,
+    /// Returns when every group knows its leader and has applied everything that the leader had at their first contact. Until then,
     /// commands wait, and queries may find no majority. A rollout must wait for <see cref="IsReady"/> instead.
     /// </summary>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
@@ -168,7 +168,7 @@ public class WetwareRuntime : IAsyncDisposable
     /// </summary>
     public void Reload() => _supervisor.Running?.Reload();
 
-    /// <summary>Stops gracefully: hands its votes to spares, waits for work in progress, and closes the log.</summary>
+    /// <summary>Stops gracefully: hands its Raft votes to other members, waits for work in progress, and closes the log.</summary>
     /// <param name="cancellationToken">Cuts the grace short.</param>
     public Task StopAsync(CancellationToken cancellationToken = default) => _supervisor.StopAsync(cancellationToken);
 

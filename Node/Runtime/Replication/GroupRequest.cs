@@ -18,9 +18,9 @@ internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, Re
     public ulong Offset { get; init; }
 
     /// <summary>
-    /// In a wait for a ready message: whether to wait for a message in a lane (a queue's sequence of messages with one group key) that has
-    /// no leased message. It travels in <see cref="Offset"/>, which a member before version 0.3.1 ignores: that member waits for any
-    /// message.
+    /// In a wait for a ready message: whether to wait for a message in a lane (a separately scheduled part of a queue, such as one host's
+    /// URLs in a crawl) that has no leased message. It travels in <see cref="Offset"/>, which a member before version 0.3.1 ignores: that
+    /// member waits for any message.
     /// </summary>
     public bool WantsIdleLane
     {

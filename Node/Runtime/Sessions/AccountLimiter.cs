@@ -5,20 +5,28 @@ using Wetware.Host.Platform.Budget;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// Limits the answers that are being made for one account. A connection is charged for an answer only when it is complete. Without permits,
-/// many small calls could make all their large answers at once. Waiting accounts are served round-robin, so that a flood delays
-/// other accounts little. Safe for concurrent use.
+/// Limits how many answers the node builds concurrently for one account (the peer id that logged in). A connection is charged for an answer
+/// only when it is complete. Without permits, many small calls could make all their large answers at once. Waiting accounts are served
+/// round-robin, so that a flood delays other accounts little. Safe for concurrent use.
 /// </summary>
 /// <param name="shared">The permits of all accounts of the node; null for an account outside one.</param>
 internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
 {
-    /// <summary>Lists that are being made for an account. Each can take some megabytes. Further calls wait.</summary>
+    /// <summary>
+    /// The maximum number of list answers that are built concurrently for an account. Each can take some megabytes. Further calls wait.
+    /// </summary>
     public const int ListsMax = 2;
 
-    /// <summary>Answers of up to a megabyte, mostly of a few bytes, that are being made for an account. Further calls wait.</summary>
+    /// <summary>
+    /// The maximum number of single answers that are built concurrently for an account. Each takes up to a megabyte, but most take a few
+    /// bytes. Further calls wait.
+    /// </summary>
     private const int ItemsMax = 64;
 
-    /// <summary>Blocks that are searched on other nodes for an account: three quarters of all searches. Further calls wait.</summary>
+    /// <summary>
+    /// The maximum number of blob blocks that are fetched concurrently from other nodes for an account: three quarters of the node's limit.
+    /// Further calls wait.
+    /// </summary>
     private const int BlocksMax = 24;
 
     /// <summary>Accounts that can use all their permits at once on a node. Then calls wait.</summary>
@@ -46,13 +54,16 @@ internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
                 $"this client has {ItemsMax} calls about the cluster in progress already"
             );
 
-    /// <summary>Waits until a list can be made. Its holder must not wait for another permit, or for a client.</summary>
+    /// <summary>Waits for a permit to build a list. The permit's holder must not wait for another permit, or for a client.</summary>
     public ValueTask<Permit> ForListAsync(CancellationToken stop) => TakeAsync(_shared.Lists, stop);
 
-    /// <summary>Waits until a single value or the reply to a lease can be made.</summary>
+    /// <summary>Waits for a permit to build a single value or the reply to a lease.</summary>
     public ValueTask<Permit> ForItemAsync(CancellationToken stop) => TakeAsync(_shared.Items, stop);
 
-    /// <summary>Waits until a block can be searched. That can take seconds, so it takes no permit from single values.</summary>
+    /// <summary>
+    /// Waits for a permit to fetch a block from other nodes. That can take seconds, so these permits are separate from those for single
+    /// values.
+    /// </summary>
     public ValueTask<Permit> ForBlockAsync(CancellationToken stop) => TakeAsync(_shared.Blocks, stop);
 
     private ValueTask<Permit> TakeAsync(FairSemaphore<AccountLimiter> permits, CancellationToken stop) =>

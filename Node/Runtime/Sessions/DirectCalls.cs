@@ -7,7 +7,7 @@ namespace Wetware.Host.Sessions;
 /// <summary>Makes a method call from this process, which bypasses <see cref="Guarded"/>, fail like an RPC call.</summary>
 internal static class DirectCalls
 {
-    /// <exception cref="RpcException">The rights have ended.</exception>
+    /// <exception cref="RpcException">The session's rights have been revoked or changed.</exception>
     public static void RequireAlive(SessionRights rights)
     {
         if (rights.Life.Over.IsCancellationRequested)
@@ -16,7 +16,7 @@ internal static class DirectCalls
         }
     }
 
-    /// <summary>Gives a direct caller the exceptions that a call would have.</summary>
+    /// <summary>Converts the exceptions of an in-process call to those that an RPC call would throw.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public static async ValueTask<T> AsCallAsync<T>(ValueTask<T> work)
     {

@@ -30,7 +30,7 @@ internal static class GrantText
     /// <summary>Receives the messages of a topic.</summary>
     public const string Subscribe = "subscribe";
 
-    /// <summary>Reads anchors, keys with values, or the state of the members.</summary>
+    /// <summary>Reads anchors (named slots in a node's memory), keys with values, or the state of the members.</summary>
     public const string Read = "read";
 
     /// <summary>Changes anchors or keys with values.</summary>

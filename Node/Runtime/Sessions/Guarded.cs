@@ -7,8 +7,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// An object of a session, as long as the rights of the account are valid. Then it refuses calls, and cancels those in progress. The node's
-/// objects that it returns are guarded in the same way, because the account may have passed them on.
+/// Wraps an object of a session, and passes calls on while the rights of the account are valid. After that, it refuses calls, and cancels
+/// those in progress. The node's objects that it returns are guarded in the same way, because the account may have passed them on.
 /// </summary>
 /// <param name="server">The object; owned.</param>
 /// <param name="life">How long it can be used.</param>
@@ -16,7 +16,9 @@ internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapa
 {
     private static readonly GuardedCancellation<CallContext> s_cancel = new(Guard.Unowned, static call => call.Cancel());
 
-    /// <summary>The object, for callers in this process. One that offers them methods checks the rights itself.</summary>
+    /// <summary>
+    /// The wrapped object, for callers in this process. An object that can be called directly must check the rights itself.
+    /// </summary>
     public ICapabilityServer Inner => server is LazyServer lazy ? lazy.Value : server;
 
     public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
@@ -67,7 +69,8 @@ internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapa
 
         for (var i = 0u; i < returned.Count; i++)
         {
-            // Guard only the node's own objects. Anchors and channels also return objects of applications and other peers.
+            // Guard only the node's own objects. Services that store capabilities, such as anchors and channels, also return objects of
+            // applications and other peers.
             if (
                 returned[i] is Capability capability
                 && capability.TryGetServer<ICapabilityServer>(out var made)

@@ -5,17 +5,22 @@ using Wetware.Core.HostNames;
 
 namespace Wetware.Host.Sessions;
 
-/// <summary>The names in grants of HTTP: a host with its port, the subdomains of one, or a star.</summary>
+/// <summary>
+/// The host patterns in grants for HTTP requests: a host with its port, <c>*.</c> and a domain for its subdomains, or <c>*</c> for all
+/// hosts.
+/// </summary>
 internal static class HostPattern
 {
     private const string Subdomains = "*.";
 
     private static readonly SearchValues<char> s_separators = SearchValues.Create(@"/\?#@,");
 
-    /// <summary>The name that a URL needs. HTTP and HTTPS at their usual ports are one host.</summary>
+    /// <summary>
+    /// The name that a grant must match to allow a URL. Ports 80 and 443 are omitted, so one grant covers both HTTP and HTTPS.
+    /// </summary>
     public static string NameOf(string host, int port) => host.TrimEnd('.') + (port is 80 or 443 ? "" : $":{port}");
 
-    /// <summary>Spells a pattern like <see cref="NameOf"/>.</summary>
+    /// <summary>Normalizes a pattern to the form of <see cref="NameOf"/>.</summary>
     /// <exception cref="WetwareOptionsException">It is invalid.</exception>
     public static string Canonical(string pattern, string grant)
     {

@@ -9,14 +9,16 @@ namespace Wetware.Host.Sessions;
 public interface ISessionService
 {
     /// <summary>
-    /// The name by which policies grant it. One of <see cref="ServiceNames"/> is what the matching property of a
-    /// <see cref="WetwareSession"/> calls. Clients get any other with <see cref="WetwareSession.GetService{TClient}(string)"/>.
+    /// The name by which policies grant it. A service with one of the <see cref="ServiceNames"/> backs the matching property of a
+    /// <see cref="WetwareSession"/>. Clients get any other with <see cref="WetwareSession.GetService{TClient}(string)"/>.
     /// </summary>
     string Name { get; }
 
     /// <summary>Whether it opens after the other services of a session, because it needs <see cref="SessionContext.Ended"/>.</summary>
     bool OpensLast => false;
 
-    /// <summary>Creates its part of a session to which it is granted. It is called during a login, and must not block.</summary>
+    /// <summary>
+    /// Creates the service's object for a session that is granted the service. It is called during a login, and must not block.
+    /// </summary>
     SessionPart Open(SessionContext session);
 }

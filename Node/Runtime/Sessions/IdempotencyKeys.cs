@@ -9,12 +9,12 @@ namespace Wetware.Host.Sessions;
 internal static class IdempotencyKeys
 {
     /// <summary>
-    /// The account of HTTP requests without a token. No key has it. The clients of an open cluster and the sessions of nodes share its
-    /// records, because their own accounts differ from process to process.
+    /// The account of HTTP requests without a token. No private key belongs to this id. The clients of an open cluster and the sessions of
+    /// nodes share its records, because their own accounts differ from process to process.
     /// </summary>
     public static PeerId Anonymous { get; } = PeerId.FromPublicKey(SHA512.HashData("anonymous HTTP client"u8));
 
-    /// <summary>The start of those of an account.</summary>
+    /// <summary>The prefix of an account's idempotency records.</summary>
     public static string Of(SessionRights rights) => Of(rights.Account);
 
     /// <inheritdoc cref="Of(SessionRights)"/>

@@ -10,7 +10,7 @@ namespace Wetware.Host.Sessions;
 /// <param name="Server">The run of this process.</param>
 /// <param name="Namespace">The cluster.</param>
 /// <param name="HostName">The name of the host on which the node runs.</param>
-/// <param name="Gate">The release of the node, and the level that other nodes must support.</param>
+/// <param name="Gate">The release of the node, and the cluster level (format version) that other nodes must support.</param>
 internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace, string HostName, LevelGate Gate)
 {
     /// <summary>Whether the session has asked for peer ids in base58, because its library refuses raw bytes in a text.</summary>

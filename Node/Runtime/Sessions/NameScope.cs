@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// What a session can do with which names of one service, for example publish to some queues. A pattern is a whole name, or the start of
-/// names and a star; for hosts, a star and the end. Names are compared by their characters, so two ways to write one letter are two names.
+/// What a session can do with which names of one service, for example publish to some queues. A pattern is a whole name, or a prefix
+/// followed by a star. For hosts, it can be a star followed by a suffix. Names are compared ordinally, without Unicode normalization.
 /// Immutable.
 /// </summary>
 internal sealed class NameScope
@@ -25,7 +25,7 @@ internal sealed class NameScope
             )
         ) => Invariant.Check(pattern.Length > 0 && _patterns.Count > 0);
 
-    /// <summary>Whether an action with a name is allowed.</summary>
+    /// <summary>Whether an action is allowed on the resource with this name.</summary>
     public bool Allows(string action, string name) =>
         _patterns.TryGetValue(action, out var patterns) && patterns.Any(pattern => Matches(pattern, name));
 

@@ -20,8 +20,8 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<ISessionService
         );
 
     /// <summary>
-    /// Opens a session for the HTTP API, which holds nothing but memory. It always has the queues, for its <see cref="IdempotencyKeys"/>.
-    /// Each other key and queue still needs its right.
+    /// Opens a session for the HTTP API, with only services that hold no resource except memory. It always includes the queue service, for
+    /// its <see cref="IdempotencyKeys"/>. Each other key and queue still needs its right.
     /// </summary>
     public NodeSession OpenForHttp(SessionRights rights) =>
         Open(

@@ -5,8 +5,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// The capabilities of one account, until they have been passed on. Owns references. The session lives as long as its receivers have
-/// references.
+/// The capabilities of one account's session, one for each service (a part). It holds references to them until it is disposed. The session
+/// itself lives as long as those that received the capabilities hold references.
 /// </summary>
 internal sealed class NodeSession(LocalNode node, SessionRights rights, IEnumerable<string> services) : IDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class NodeSession(LocalNode node, SessionRights rights, IEnumera
         _parts.Add(new(service.Name, hasField, owned, borrowed, part.Ended));
     }
 
-    /// <summary>Hands the session over.</summary>
+    /// <summary>Writes the session's capabilities into a message. The receiver's references keep the session alive.</summary>
     public void Write(Session.Builder wire) => Write(wire, static part => part.Owned);
 
     /// <summary>Writes a copy that does not keep the session alive.</summary>

@@ -33,11 +33,11 @@ internal sealed record ProgramLimits(int? CountMax = null, long? MemoryBytesMax 
             _ => null,
         };
 
-    /// <summary>Both limits apply: the lower value of each.</summary>
+    /// <summary>Combines limits that must both hold: takes the lower value of each.</summary>
     public ProgramLimits And(ProgramLimits other) =>
         new(Lower(CountMax, other.CountMax), Lower(MemoryBytesMax, other.MemoryBytesMax), Lower(WallTimeMax, other.WallTimeMax));
 
-    /// <summary>Either limit suffices: the higher value of each.</summary>
+    /// <summary>Combines limits of which either suffices: takes the higher value of each.</summary>
     public ProgramLimits Or(ProgramLimits other)
     {
         var either = new ProgramLimits(

@@ -17,7 +17,7 @@ internal sealed class RightsLife(AccountLimiter.Shared? permits = null)
     /// <summary>Shared by all sessions with these rights.</summary>
     public AccountLimiter Limiter { get; } = new(permits);
 
-    /// <summary>Canceled at its end.</summary>
+    /// <summary>Canceled when the rights stop being valid.</summary>
     public CancellationToken Over => _over.Token;
 
     /// <summary>The error for those that call afterwards.</summary>
@@ -32,7 +32,7 @@ internal sealed class RightsLife(AccountLimiter.Shared? permits = null)
         _over.Cancel();
     }
 
-    /// <summary>Ends the calls of a session without a connection in the same way as the loss of one would.</summary>
+    /// <summary>Ends the rights of an in-process session, so that its calls fail as if a connection had been lost.</summary>
     public void Disconnect(string reason)
     {
         _isDisconnected = true;

@@ -30,7 +30,9 @@ public sealed class SessionContext
     /// <inheritdoc cref="LocalNode.HasTextPeerIds"/>
     internal bool HasTextPeerIds => _session.Node.HasTextPeerIds;
 
-    /// <summary>The start of the reserved keys that the session can use; null for none. Such a session never leaves the node.</summary>
+    /// <summary>
+    /// The prefix of the reserved (internal) keys that the session can use; null for none. Such a session never leaves the node.
+    /// </summary>
     internal string? ReservedKeys { get; }
 
     /// <summary>Creates a further object of the session, which refuses calls once it is <see cref="Revoked"/>. The caller must dispose it.</summary>

@@ -47,10 +47,12 @@ public sealed class SessionGrant
     /// <summary>The limits for programs.</summary>
     internal ProgramLimits Programs { get; }
 
-    /// <summary>Bytes in all queues and keys that it can write, beyond which it cannot; null for no quota.</summary>
+    /// <summary>
+    /// The quota in bytes for all queues and keys that the session can write. Writes beyond it are refused. Null for no quota.
+    /// </summary>
     internal long? QueueBytesMax { get; }
 
-    /// <summary>Some services.</summary>
+    /// <summary>Returns a grant of the given services.</summary>
     /// <param name="services">The names of the services: those in <see cref="ServiceNames"/>, or of the application's own services.</param>
     public static SessionGrant Of(params IEnumerable<string> services) => new(isAllBut: false, services);
 
@@ -83,7 +85,7 @@ public sealed class SessionGrant
     /// <summary>Whether a service is granted, at least in part.</summary>
     public bool Includes(string service) => (Array.BinarySearch(_names, service, StringComparer.Ordinal) >= 0) != _isAllBut;
 
-    /// <summary>The same without some services.</summary>
+    /// <summary>Returns this grant without the given services.</summary>
     public SessionGrant Without(params IReadOnlyCollection<string> services)
     {
         var less = new SessionGrant(
@@ -97,11 +99,11 @@ public sealed class SessionGrant
         return less;
     }
 
-    /// <summary>Whether an action with a name of a service is allowed, for example publishing to a queue.</summary>
+    /// <summary>Whether an action is allowed on a named resource of a service, such as publishing to the queue "orders".</summary>
     internal bool Allows(string service, string action, string name) =>
         Includes(service) && (!_scopes.TryGetValue(service, out var scope) || scope.Allows(action, name));
 
-    /// <summary>Whether an action is allowed with a path of a service, or with one below it.</summary>
+    /// <summary>Whether an action is allowed on a path within a service, or on some path below it.</summary>
     internal bool LeadsTo(string service, string action, string path) =>
         Includes(service) && (!_scopes.TryGetValue(service, out var scope) || scope.LeadsTo(action, path));
 
@@ -131,7 +133,7 @@ public sealed class SessionGrant
             _isAllBut ? (other._isAllBut ? _names.Intersect(other._names) : _names.Except(other._names))
             : other._isAllBut ? other._names.Except(_names)
             : _names.Union(other._names);
-        // A service stays limited if both limit it, or one limits it and the other has none of it.
+        // A service stays restricted to some names if both grants restrict it, or if one restricts it and the other does not grant it.
         var scopes = ImmutableSortedDictionary.CreateBuilder<string, NameScope>(StringComparer.Ordinal);
         foreach (var service in _scopes.Keys.Union(other._scopes.Keys))
         {

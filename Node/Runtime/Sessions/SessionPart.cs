@@ -9,7 +9,10 @@ public sealed class SessionPart(ICapabilityServer server)
     /// <summary>The object that the session calls.</summary>
     public ICapabilityServer Server { get; } = server ?? throw new ArgumentNullException(nameof(server));
 
-    /// <summary>The object for copies of the session that must not keep it alive, such as those in its own anchors; null for the same.</summary>
+    /// <summary>
+    /// The object for copies of the session that must not keep the session alive, such as a copy that the session stores in one of its own
+    /// services. Null to use <c>Server</c> for those too.
+    /// </summary>
     public ICapabilityServer? Borrowed { get; init; }
 
     /// <summary>Completes when everything that the session has started through the service has ended.</summary>

@@ -8,8 +8,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// What an account can do on this node, until its rights change. Then all objects that were made with them refuse calls, also those that
-/// the account has passed on. Safe for concurrent use.
+/// What an account (the peer id that logged in) can do on this node, until its rights change. Then all objects that were made with them
+/// refuse calls, also those that the account has passed on. Safe for concurrent use.
 /// </summary>
 internal sealed class SessionRights
 {
@@ -62,7 +62,7 @@ internal sealed class SessionRights
     /// <summary>The certificate on which the rights depend; null if there is none.</summary>
     public MembershipCertificate? Certificate { get; }
 
-    /// <summary>The part of the rights that the session was restricted to; empty for all.</summary>
+    /// <summary>The grants to which the session has restricted itself; empty if it has all rights of its account.</summary>
     public IReadOnlyList<string> PartTexts { get; }
 
     /// <summary>The limits for programs.</summary>
@@ -74,7 +74,7 @@ internal sealed class SessionRights
     /// <summary>The patterns of the keys that count towards the quota. A session cannot leave keys out by restricting itself.</summary>
     public IReadOnlyList<string> PaidKeys => [.. _grant.PatternsOf(ServiceNames.Queues, GrantText.Write), IdempotencyKeys.Of(this) + "*"];
 
-    /// <summary>How long the rights are valid. Their parts share it.</summary>
+    /// <summary>How long the rights are valid. Restricted copies of these rights share it.</summary>
     public RightsLife Life { get; }
 
     /// <summary>Canceled when the rights have changed.</summary>
@@ -96,7 +96,7 @@ internal sealed class SessionRights
     public SessionRights Explained(string rule, MembershipCertificate? certificate) =>
         new(Account, _grant, _part, PartTexts, rule, certificate, Life);
 
-    /// <summary>A part of the rights. It ends with them.</summary>
+    /// <summary>Returns a subset of these rights. It is revoked together with them.</summary>
     /// <param name="texts">The part, as <see cref="SessionGrant.Parse"/> reads it; empty for all.</param>
     /// <exception cref="WetwareException">A text is invalid, or names a service that is not granted.</exception>
     public SessionRights Restrict(IReadOnlyList<string> texts)
@@ -113,7 +113,9 @@ internal sealed class SessionRights
     /// <summary>Whether a service is granted, at least in part.</summary>
     public bool Includes(string service) => _grant.Includes(service) && _part.Includes(service);
 
-    /// <summary>Whether an action with a name of a service is allowed, for example publishing to a queue.</summary>
+    /// <summary>
+    /// Whether the session may perform an action on a named resource of a service, such as publishing to the queue "orders".
+    /// </summary>
     public bool Allows(string service, string action, string name) =>
         Allows(_grant, service, action, name) && Allows(_part, service, action, name);
 
@@ -121,11 +123,11 @@ internal sealed class SessionRights
     public bool PaysFor(string queue) =>
         !queue.StartsWith(GrantText.Reserved, StringComparison.Ordinal) && Allows(_grant, ServiceNames.Queues, GrantText.Publish, queue);
 
-    /// <summary>Whether an action is allowed with a path of a service, or with one below it.</summary>
+    /// <summary>Whether an action is allowed on a path within a service, or on some path below it.</summary>
     public bool LeadsTo(string service, string action, string path) =>
         _grant.LeadsTo(service, action, path) && _part.LeadsTo(service, action, path);
 
-    /// <summary>Checks an action with a name of a service.</summary>
+    /// <summary>Throws unless the session may perform an action on a named resource of a service.</summary>
     /// <exception cref="WetwareException">It is not allowed. The message says what decided that.</exception>
     public void Require(string service, string action, string name)
     {
@@ -139,7 +141,7 @@ internal sealed class SessionRights
         }
     }
 
-    /// <summary>What the account has of a service, as <see cref="Restrict"/> reads it.</summary>
+    /// <summary>The account's grants for a service, in the text form that <see cref="Restrict"/> reads.</summary>
     public IReadOnlyList<string> Describe(string service) => _grant.Describe([service]);
 
     /// <summary>Explains why a grant is missing.</summary>
@@ -150,7 +152,7 @@ internal sealed class SessionRights
                 + (PartTexts.Count > 0 ? ", within the grants that this session or program was started with" : "")
         );
 
-    /// <summary>Ends everything that was made with these rights.</summary>
+    /// <summary>Revokes these rights, so that all objects that were created with them refuse calls.</summary>
     /// <param name="reason">The error for those that still call.</param>
     public void End(string reason) => Life.End(reason);
 
@@ -167,7 +169,7 @@ internal sealed class SessionRights
     public static TClient Refuse<TClient>(WetwareException denied)
         where TClient : struct, ICapabilityClient<TClient> => TClient.From(Capability.Serve(new Refusing(denied)));
 
-    /// <summary>Writes them into a session, for people.</summary>
+    /// <summary>Writes a readable description of the rights into a session.</summary>
     /// <param name="wire">The account in the session.</param>
     /// <param name="services">The services of the node.</param>
     public void Write(Session.Account.Builder wire, IEnumerable<string> services)

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// A resource of a node that all accounts share, such as the bytes of its anchors. One account can take three quarters of it, so that it
-/// leaves room for others. Invariant: the total is the sum over all accounts. Safe for concurrent use.
+/// A resource of a node that all accounts share, such as the memory for values that clients store on the node. One account can take three
+/// quarters of it, so that it leaves room for others. Invariant: the total is the sum over all accounts. Safe for concurrent use.
 /// </summary>
 /// <param name="limit">The total.</param>
 /// <param name="units">What it counts, for people.</param>

@@ -22,7 +22,7 @@ internal sealed class TerminalServer(
     TimeProvider time
 ) : Terminal.IServer
 {
-    /// <summary>The size of the grants of a login, in bytes. The session repeats them.</summary>
+    /// <summary>The maximum size of the grants that a login requests, in bytes. The reply repeats them in the session.</summary>
     private const int GrantsBytesMax = 32 << 10;
 
     /// <summary>How long an account can take to sign. It has the key in memory, or uses an agent.</summary>

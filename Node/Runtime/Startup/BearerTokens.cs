@@ -5,7 +5,10 @@ using Wetware.Host.Startup;
 
 namespace Wetware.Host;
 
-/// <summary>Checks the tokens of <c>ww auth token</c> against the admission and the policy of a cluster. Safe for concurrent use.</summary>
+/// <summary>
+/// Checks the bearer tokens of <c>ww auth token</c>: whether the cluster admits their signer, and what its policy grants. Safe for
+/// concurrent use.
+/// </summary>
 public sealed class BearerTokens
 {
     private readonly NodeSupervisor _node;

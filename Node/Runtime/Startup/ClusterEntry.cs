@@ -12,8 +12,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Startup;
 
 /// <summary>
-/// Makes a node a member of its cluster: it joins one, founds one, or continues alone. Also watches for other clusters with the same
-/// namespace.
+/// Makes a node a member of its cluster: it joins one, founds (bootstraps) one, or continues alone. Also watches for other clusters with
+/// the same namespace.
 /// </summary>
 internal sealed class ClusterEntry(
     NodeEnvironment env,
@@ -145,7 +145,8 @@ internal sealed class ClusterEntry(
             env.Logger
         )
         {
-            // A node normally waits for an election timeout, in which a leader can reach it. An isolated node has none, and leads at once.
+            // A node normally waits for an election timeout, so that a leader can reach it. No peer can reach an isolated node, so it leads
+            // at once.
             Allowed = !consensus.IsFresh && membership.IsIsolated ? consensus.Founding.Lead : null,
             IsReachable = !membership.IsIsolated || membership.HasStableAddress,
         };
@@ -192,8 +193,8 @@ internal sealed class ClusterEntry(
     }
 
     /// <summary>
-    /// Keeps a copy of the admission policy current while the own replica is behind. The node already serves clients then, and its replica
-    /// may not know yet that one of them was revoked.
+    /// Keeps copying the revocations and the policy from other nodes while this node's replica is behind. The node already serves clients
+    /// then, and its replica may not know yet that one of them was revoked.
     /// </summary>
     private async Task FollowAdmissionAsync(CancellationToken stop)
     {
@@ -213,7 +214,7 @@ internal sealed class ClusterEntry(
             }
             catch (Exception failure) when (failure is WetwareException or Capnp.DecodeException or OperationCanceledException)
             {
-                // The joiner and the links of the consensus report nodes that cannot be reached.
+                // Ignore the failure: the code that joins the cluster and Raft's connections already report unreachable nodes.
             }
         }
     }

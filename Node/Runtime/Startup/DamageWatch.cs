@@ -5,7 +5,10 @@ using Wetware.Host.Startup.Layers;
 
 namespace Wetware.Host.Startup;
 
-/// <summary>Runs the scrubber, and the repair of the damage that it, another reader or a comparison of digests finds.</summary>
+/// <summary>
+/// Runs the scrubber, which verifies stored data, and repairs the damage that the scrubber, another reader or a comparison of the replicas'
+/// state hashes finds.
+/// </summary>
 internal sealed class DamageWatch
 {
     private readonly NodeLayers _node;

@@ -9,7 +9,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Startup;
 
-/// <summary>Lets the application read the instance of this node's replica, on the thread of the machine.</summary>
+/// <summary>Lets the application read this node's instance of one of its state machines directly, on that machine's thread.</summary>
 internal static class LocalReads
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
@@ -89,7 +89,7 @@ internal static class LocalReads
 
         if (!isStale)
         {
-            // A linearizable read barrier: afterwards, the loop has passed all entries up to the read index to this runner, or has
+            // A linearizable read barrier: afterwards, the Raft loop has passed all entries up to the read index to this runner, or has
             // ended it.
             await replica.ReadAsync(static () => { }, Resumption.Inline).ConfigureAwait(false);
         }

@@ -18,7 +18,8 @@ namespace Wetware.Host.Startup;
 /// <summary>
 /// Replaces a log that is so damaged that the node cannot start, or whose state differs from that of the majority. If all groups work
 /// without this node, the others have all committed entries.
-/// Then the log is set aside, and the node joins as a new member, which has made no promises.
+/// Then the log is set aside, and the node joins as a new member, which is bound by none of the old member's Raft votes or
+/// acknowledgements.
 /// </summary>
 /// <param name="options">The options of the node.</param>
 /// <param name="folder">Its data folder.</param>
@@ -35,7 +36,10 @@ internal sealed class LogReplacement(
     ILogger logger
 )
 {
-    /// <summary>Damaged logs in a folder. With more, the disk is failing, and copies would only fill it.</summary>
+    /// <summary>
+    /// The maximum number of damaged logs that are kept in a data folder. With more, the disk is failing, and further copies would only
+    /// fill it.
+    /// </summary>
     private const int KeptMax = 3;
     private const int AskedMax = 16;
 
@@ -136,7 +140,7 @@ internal sealed class LogReplacement(
         return false;
     }
 
-    /// <summary>Asks a node whether each placement group of this one has a majority of other voters that are up.</summary>
+    /// <summary>Asks a node whether every Raft group of this node, other than group 1, has a running majority without this node.</summary>
     private async Task<bool> IsSpareAsync(Multiaddr node, CancellationToken cancellationToken)
     {
         using var limit = cancellationToken.WithTimeout(s_listing, pool.Time);

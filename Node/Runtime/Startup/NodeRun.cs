@@ -36,7 +36,7 @@ internal sealed class NodeRun : IAsyncDisposable
     private int _isStopping;
     private volatile bool _hasEntered;
 
-    // A fault that has ended consensus for good, and left the process up for an operator.
+    // The fault that has stopped Raft for good, while the process stays up for an operator to inspect. A later stop reports it.
     private volatile Exception? _fatalAtStop;
 
     private NodeRun(
@@ -144,7 +144,9 @@ internal sealed class NodeRun : IAsyncDisposable
         Layers.Access.Certificate.Reload();
     }
 
-    /// <summary>Starts the handover of votes, so that it runs while the application drains.</summary>
+    /// <summary>
+    /// Starts moving this node's Raft votes to other members, so that the handover runs while the application finishes its work.
+    /// </summary>
     public void AnnounceStop() => Layers.Groups.Handover.Begin();
 
     public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(_fatalAtStop, cancellationToken);
@@ -186,7 +188,9 @@ internal sealed class NodeRun : IAsyncDisposable
             repair.StartAsync(() => ConsensusLayer.Open(env, access, membership, repair, serving.Task), cancellationToken);
     }
 
-    /// <summary>Joins or founds a cluster, lets the application in, and from then on watches all that can end the run.</summary>
+    /// <summary>
+    /// Joins or bootstraps a cluster, attaches the application's session, and then watches for every failure that can end the run.
+    /// </summary>
     private async Task EnterAsync(CancellationToken cancellationToken)
     {
         var membership = Layers.Membership;

@@ -7,9 +7,12 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Startup;
 
-/// <summary>Starts the runs of a node in turn, and keeps the application's session across them. Safe for concurrent use.</summary>
+/// <summary>
+/// Starts the runs of a node (each lasts from a start to a stop) one after another, and keeps the application's session across them. Safe
+/// for concurrent use.
+/// </summary>
 /// <param name="isHosted">
-/// Whether the node belongs to a host. It then restarts after a transient fault, and starts while its peers are down.
+/// Whether the node runs in a .NET generic host. It then restarts after a transient fault, and starts while its peers are down.
 /// </param>
 /// <param name="logger">The logger of the node.</param>
 // A source without a timer has no resources to release.
@@ -153,7 +156,10 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
         End("the node has stopped");
     }
 
-    /// <summary>Whether a new run can continue. Its peers repair an entry of the log that this one could not read.</summary>
+    /// <summary>
+    /// Whether a restart can recover from a failure. That includes a damaged log entry, which peers can repair, unless damage recurs too
+    /// soon.
+    /// </summary>
     private bool IsTransient(Exception failure, RuntimeOptions options)
     {
         if (failure is not LogDamagedException)

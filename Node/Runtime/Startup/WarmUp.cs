@@ -9,7 +9,7 @@ using Wetware.Raft;
 namespace Wetware.Host.Startup;
 
 /// <summary>
-/// Has the runtime compile the code of the first write on another core, while the node opens its folder and its listeners. Four fifths of a
+/// Makes the JIT compile the code of the first write on another core, while the node opens its folder and its listeners. Four fifths of a
 /// start are otherwise compilation on one thread. It touches no state of the node.
 /// </summary>
 internal static class WarmUp

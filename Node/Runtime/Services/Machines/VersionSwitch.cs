@@ -4,8 +4,8 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>
-/// Decides that a machine gets a new version. That ends the way back, so each replica must have shown that its new build works. Safe for
-/// concurrent use.
+/// Decides when an application's state machine switches to a new version. A switch rules out a rollback, so each replica must first have
+/// shown that its new build works. Safe for concurrent use.
 /// </summary>
 internal sealed class VersionSwitch(MachineDirectory machines, GroupDirectory groups, MachinePeers peers)
 {
@@ -13,8 +13,8 @@ internal sealed class VersionSwitch(MachineDirectory machines, GroupDirectory gr
     public static int Common(GroupPlace place, List<MachineHost> hosts) =>
         place.Holders.Min(node => hosts.Find(host => host.Node == node)?.Version ?? 0);
 
-    /// <summary>Records a version, which keeps older builds out, unless a replica is in the way or the directory has changed.</summary>
-    /// <returns>The replicas that are in the way. A spare that is down is not.</returns>
+    /// <summary>Records a version, which keeps older builds out, unless a replica blocks the switch or the directory has changed.</summary>
+    /// <returns>The blocking replicas: those that are unsound or have a lower version. A stopped standby learner does not block.</returns>
     public async Task<MachineReplicaInfo[]> TryRecordAsync(MachineRecord record, GroupPlace place, int version, CancellationToken stop)
     {
         var blocking = Array.FindAll(await peers.DescribeAsync(place, stop).ConfigureAwait(false), one =>

@@ -6,7 +6,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>Tells the commands that add data from those that remove some.</summary>
+/// <summary>Classifies a command by its effect on disk space: whether it adds data or removes some.</summary>
 internal static class CommandEffects
 {
     public static SpaceEffect Of(ReadOnlyMemory<byte> command)

@@ -3,7 +3,9 @@ using Wetware.Host.Services.Queues.Local;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>The node's own access to the queues and keys of the first group, without a check of rights.</summary>
+/// <summary>
+/// The node's own access to the queues and keys of Raft group 1, which every member replicates, without a check of rights.
+/// </summary>
 /// <param name="Queues">Answers queries from this node's replica.</param>
 /// <param name="Commands">Carries out commands, exactly once each.</param>
 internal sealed record FirstGroupKeys(ReplicaQueues Queues, QueueSender Commands)

@@ -5,7 +5,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>The placement groups from which splits have moved queues to their present ones. Safe for concurrent use.</summary>
+/// <summary>Finds the Raft groups that a queue was in before splits moved it to its present group. Safe for concurrent use.</summary>
 internal sealed class FormerGroups(IGroupRouter queues)
 {
     private readonly Lock _lock = new();

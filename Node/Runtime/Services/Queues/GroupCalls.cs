@@ -7,7 +7,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>Commands and queries of the cluster itself. The commands have no session, so it must be safe to repeat them.</summary>
+/// <summary>
+/// Sends the cluster's internal commands and queries to Raft groups. The commands carry no client session for deduplication, so they must
+/// be idempotent.
+/// </summary>
 internal static class GroupCalls
 {
     /// <exception cref="WetwareException">The command was not committed, or its outcome is unknown.</exception>

@@ -8,7 +8,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>Names the records for the idempotency keys of a session, and answers repeats with them. Safe for concurrent use.</summary>
+/// <summary>
+/// Maps the idempotency keys of a session to the reserved keys that record their results, and answers repeated commands from those records.
+/// Safe for concurrent use.
+/// </summary>
 /// <param name="queues">The groups.</param>
 /// <param name="owner">The account whose records the session uses.</param>
 /// <param name="limiter">Limits the reads.</param>
@@ -16,7 +19,7 @@ internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, Acc
 {
     private readonly FormerGroups _former = new(queues);
 
-    /// <summary>Separates a command from its key, which gets the name of its record.</summary>
+    /// <summary>Splits a request into its command and its idempotency key, and converts that key to the name of its record.</summary>
     public (Idempotency Key, byte[]? Command) Unwrap(ReadOnlyMemory<byte> sent)
     {
         var (key, command) = IdempotencyCodec.Unwrap(sent);

@@ -12,15 +12,18 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>
-/// Says in which group each queue is. A queue outside the first group has a key there, and can be used only through it. The machine
-/// creates no queue whose name has such a key, so names are unique in the cluster. Safe for concurrent use.
+/// Says in which group each queue is. A queue outside the first group (Raft group 1) has a directory key in the first group, and clients
+/// find it only through that key. The first group creates no queue whose name has such a key, so names are unique in the cluster. Safe for
+/// concurrent use.
 /// </summary>
 /// <param name="keys">The keys of the directory.</param>
 /// <param name="queues">The groups.</param>
-/// <param name="led">Returns the other groups that can take queues.</param>
+/// <param name="led">Returns the other groups that have a leader and accept new queues.</param>
 internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Func<Task<List<GroupId>>> led)
 {
-    /// <summary>Queues outside the first group. One answer lists all of them. Creating another one fails.</summary>
+    /// <summary>
+    /// The maximum number of queues outside the first group, so that one answer can list them all. Creating another one fails.
+    /// </summary>
     public const int PlacedQueuesMax = 16_384;
 
     private const string Prefix = "queues/";
@@ -38,7 +41,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
             select new QueueInfo(QueueIdCodec.Decode(key.Value.Span), key.Key[Prefix.Length..], default, default),
         ];
 
-    /// <summary>The same with the queues of clients in the first group.</summary>
+    /// <summary>Lists all queues of clients: those in the first group, and those in the other groups.</summary>
     public async Task<List<QueueInfo>> ListAllAsync(CancellationToken stop)
     {
         var first = (await queues.AskAsync(QueueQuery.Queues, stop).ConfigureAwait(false)).Queues;
@@ -52,10 +55,13 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
     /// <summary>Creates a queue, unless it exists somewhere.</summary>
     /// <param name="create">The command.</param>
     /// <param name="wanted">Its group; null for any.</param>
-    /// <param name="tryClaim">Commits the transaction that claims the name for the wanted group. With null or false, the directory does.</param>
+    /// <param name="tryClaim">
+    /// Commits the transaction that claims the name for the wanted group. If it is null or returns false, the directory commits that
+    /// transaction itself.
+    /// </param>
     /// <param name="stop">Stops waiting.</param>
     /// <returns>Its group, and the reply of that group.</returns>
-    /// <exception cref="WetwareException">The group does not exist, does not suit, or has not answered for long.</exception>
+    /// <exception cref="WetwareException">The group does not exist, cannot take the queue, or has not answered for long.</exception>
     public async Task<(GroupId Group, ReadOnlyMemory<byte> Reply)> CreateAsync(
         CheckedCommand create,
         GroupId? wanted,
@@ -139,13 +145,18 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         return isFirst ? GroupInfo.First : null;
     }
 
-    /// <summary>Where this node's copy of the directory has a queue outside the first group; null if nowhere. It needs no quorum.</summary>
+    /// <summary>
+    /// Looks up a queue in this node's copy of the directory, without a quorum. Null if the queue is not listed outside the first group.
+    /// </summary>
     public async Task<QueueId?> FindStaleAsync(string name, CancellationToken stop) =>
         (await queues.AskAsync(QueueQuery.Get(KeyOf(name)) with { IsStale = true }, stop).ConfigureAwait(false)).Keys is [var home]
             ? QueueIdCodec.Decode(home.Value.Span)
             : null;
 
-    /// <summary>Checks the queue of a message for an outbox. Its group is asked only if this node's directory lacks the queue.</summary>
+    /// <summary>
+    /// Checks that the target queue of a message to another group exists. That group is asked only if this node's copy of the directory
+    /// does not list the queue.
+    /// </summary>
     /// <exception cref="WetwareException">It was deleted.</exception>
     public async Task RequireTargetAsync(QueueId queue, string name, CancellationToken stop)
     {
@@ -195,7 +206,10 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         }
     }
 
-    /// <summary>Whether the dead letters of a queue come back to it. Then none of these queues could be deleted first.</summary>
+    /// <summary>
+    /// Whether following the dead-letter settings from a queue leads back to it. Without an exception for such a cycle, none of its queues
+    /// could be deleted.
+    /// </summary>
     private static bool IsInCircle(string name, IReadOnlyList<QueueInfo> all)
     {
         var next = all.ToDictionary(static queue => queue.Name, static queue => queue.Options.DeadLetters);
@@ -208,7 +222,10 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         return at == name;
     }
 
-    /// <summary>The group of the queues with which a new one exchanges dead letters, or else the wanted one.</summary>
+    /// <summary>
+    /// Chooses the group of a new queue: that of its dead-letter queue, or of the queues whose dead letters it takes. If there are none,
+    /// the wanted group.
+    /// </summary>
     private static GroupId? BesideDeadLetters(CheckedCommand create, GroupId? wanted, List<QueueInfo> all, SplitPlan? split)
     {
         var tied = all.Where(queue => queue.Name == create.DeadLetters || queue.Options.DeadLetters == create.Opened)
@@ -286,7 +303,10 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
             };
     }
 
-    /// <summary>Gives a queue its key. If another group got the name first, deletes the queue, which no client could use.</summary>
+    /// <summary>
+    /// Writes a new queue's directory key. If a queue in another group has won the name, deletes the new queue, which no client could have
+    /// used.
+    /// </summary>
     private async Task<bool> EnterAsync(string name, GroupId group, Func<QueueCommand, Task<bool>>? tryClaim, CancellationToken stop)
     {
         if ((await queues.AskAsync(QueueQuery.Find(name).In(group), stop).ConfigureAwait(false)).Queue is not { Id: var id })

@@ -7,8 +7,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>
-/// A key of the first group, which says where a split has taken a queue. Clients and outboxes that know its former group follow it.
-/// Invariant: the new group has a higher number, so moves form no circle.
+/// Records that a split of a Raft group has moved a queue to another group. It is stored as a key in group 1. Clients and deliveries
+/// between groups that still use the queue's former id follow it. Invariant: the new group has a higher number, so moves form no circle.
 /// </summary>
 /// <param name="From">The queue before.</param>
 /// <param name="To">The queue afterwards.</param>

@@ -22,11 +22,11 @@ namespace Wetware.Host.Services.Queues;
 /// <summary>The replicated queues, for clients.</summary>
 /// <param name="queues">The groups.</param>
 /// <param name="homes">Knows the group of each queue.</param>
-/// <param name="outboxes">Take the messages for other groups.</param>
+/// <param name="outboxes">Buffer the messages that transactions publish to other groups.</param>
 /// <param name="probes">Know which groups answer.</param>
 /// <param name="warnings">Log dead-letter settings that cannot work.</param>
 /// <param name="gate">Decides which queues can be used.</param>
-/// <param name="idempotent">Answers repeats.</param>
+/// <param name="idempotent">Answers repeated commands that have an idempotency key.</param>
 /// <param name="limiter">Limits the commands in flight.</param>
 /// <param name="recurring">Answers the calls about recurring publishes.</param>
 /// <param name="rights">The rights of the session.</param>
@@ -46,7 +46,9 @@ internal sealed class QueueServer(
     /// <summary>The longest query, in bytes. It contains at most two keys.</summary>
     private const int QueryBytesMax = 64 << 10;
 
-    /// <summary>For each group, completes when its last transaction across groups has left. The next one must not overtake it.</summary>
+    /// <summary>
+    /// For each group, completes when its last transaction across groups has been sent. The next one must not overtake it.
+    /// </summary>
     private readonly ConcurrentDictionary<GroupId, StrongBox<Task>> _lastAcross = new(concurrencyLevel: 1, capacity: 1);
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
@@ -197,7 +199,8 @@ internal sealed class QueueServer(
         await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
         if (request.WaitMilliseconds > 0)
         {
-            // A replica before release 0.4.0 does not narrow the query.
+            // A replica before release 0.4.0 replies with nothing, instead of the query with its start moved to the first relevant
+            // revision.
             var narrowed = (await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false)).Reply;
             request = narrowed.IsEmpty ? request : request with { Bytes = narrowed };
         }
@@ -234,7 +237,9 @@ internal sealed class QueueServer(
             || (wire.Which == QueueWire.Query.Which.List && wire.List is { Bytes: 1, Ahead: 0 });
     }
 
-    /// <summary>The end of a call from this process can run the application's code, so it must not happen on the loop.</summary>
+    /// <summary>
+    /// Completing an in-process call can run the application's code, so only remote calls are completed inline on the Raft loop.
+    /// </summary>
     private static Recipient RecipientOf(CallContext call, PooledBuffer reply) =>
         new(reply, call.IsRemote ? Resumption.Inline : Resumption.Alone);
 

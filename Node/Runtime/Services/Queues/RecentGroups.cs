@@ -8,12 +8,12 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>
-/// The placement groups in which the queues with some name are, or were a short time ago. The records of idempotency keys stay in a group
-/// when their queue leaves it, so the command that changes the directory leaves a tombstone there.
+/// Finds the Raft groups that hold a queue now, or did a short time ago. The records of idempotency keys stay in a group when their queue
+/// leaves it, so the command that changes the directory of queues also writes a tombstone that names the former group.
 /// </summary>
 internal static class RecentGroups
 {
-    /// <summary>The name of the queue, a slash and the group follow.</summary>
+    /// <summary>The prefix of tombstone keys. It is followed by the name of the queue, a slash and the group.</summary>
     private static ReadOnlySpan<byte> Tombstones => "ww/groups/left/"u8;
 
     /// <summary>
@@ -27,7 +27,7 @@ internal static class RecentGroups
             (ulong)(2 * IdempotencyRules.DefaultLifetime).TotalMilliseconds
         );
 
-    /// <summary>Returns the first group, and those of the queues whose names have a prefix and pass a filter.</summary>
+    /// <summary>Returns group 1, and the current and recent groups of the queues whose names have a prefix and pass a filter.</summary>
     public static async Task<IEnumerable<GroupId>> OfAsync(
         IGroupRouter queues,
         string prefix,

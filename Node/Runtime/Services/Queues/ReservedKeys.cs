@@ -7,7 +7,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>The replicated keys of one service of the nodes. Sessions cannot reach them. Safe for concurrent use.</summary>
+/// <summary>
+/// The internal keys of one service in the replicated key-value store. Clients cannot reach them. Safe for concurrent use.
+/// </summary>
 public sealed class ReservedKeys
 {
     private readonly string _service;

@@ -38,7 +38,7 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
         }
     }
 
-    /// <summary>Gives a place back.</summary>
+    /// <summary>Releases the slot of a connection that has ended.</summary>
     public void Leave(PeerId account)
     {
         lock (_gate)
@@ -68,6 +68,6 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
         await _bytes.WaitAsync(bytes, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>Conservation: each connection counts for one account.</summary>
+    /// <summary>Invariant: the total is within the limit, and equals the sum over all accounts.</summary>
     private void Check() => Invariant.Check(_circuits <= Limits.CircuitsMax && _accounts.Values.Sum() == _circuits);
 }

@@ -15,7 +15,10 @@ internal struct RecordBatch()
     private int _target = 1;
     private int _bytes;
 
-    /// <summary>The records of the next call. The array grows with the batches, because a peer can have many readers that wait.</summary>
+    /// <summary>
+    /// The records of the next call. The array grows with the batches, because a peer can have many waiting readers, which should each hold
+    /// little memory.
+    /// </summary>
     public PeerRecord[] Records { get; private set; } = new PeerRecord[1];
 
     /// <summary>How many there are.</summary>

@@ -3,8 +3,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.View;
 
 /// <summary>
-/// The readers of the routing table that wait until their receiver has taken something. Each keeps an old state of the table in memory. At
-/// the limit, the reader that waits the longest ends, so that slow receivers lock out no others. Safe for concurrent use.
+/// The routing-table queries that wait for a slow client to read their results. Each keeps an old state of the table in memory. At
+/// the limit, the query that has waited longest fails, so that slow clients cannot lock out others. Safe for concurrent use.
 /// </summary>
 /// <param name="max">The number of readers that can wait.</param>
 internal sealed class SlowReads(int max)

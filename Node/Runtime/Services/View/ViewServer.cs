@@ -102,7 +102,7 @@ internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse
         {
             var changed = table.Changed;
             var snapshot = table.Snapshot;
-            // The first result is in the order of the query. Later changes use a cheaper way.
+            // Send the first result in the order of the query. After that, send only the differences between snapshots, which is cheaper.
             var changes = isFirst ? Present(snapshot, query) : AnswerChanges.Between(told, snapshot, query);
             await TellAsync(follower, changes, isFirst, stop.Token).ConfigureAwait(false);
             told = snapshot;

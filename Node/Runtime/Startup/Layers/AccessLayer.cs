@@ -9,7 +9,7 @@ using Wetware.Host.Platform.Storage;
 
 namespace Wetware.Host.Startup.Layers;
 
-/// <summary>Who this node is, whom it admits, and its connections to peers.</summary>
+/// <summary>The layer with this node's key, the checks that admit peers, and the connections to peers.</summary>
 internal sealed class AccessLayer
 {
     public AccessLayer(NodeEnvironment env)

@@ -9,8 +9,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Startup.Layers;
 
 /// <summary>
-/// Finds the cluster of a node with <see cref="RuntimeOptions.ExpectedNodes"/>, or founds it after a <see cref="FounderElection"/>. It does
-/// both until the node is a member, because a founder can lose its disk before anybody has joined.
+/// Finds the cluster of a node with <see cref="RuntimeOptions.ExpectedNodes"/>, or founds (bootstraps) it after a
+/// <see cref="FounderElection"/>. It does both until the node is a member, because a founder can lose its disk before anybody has joined.
 /// </summary>
 internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, MembershipLayer membership, ConsensusLayer consensus)
 {

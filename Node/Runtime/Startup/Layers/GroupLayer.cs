@@ -18,8 +18,8 @@ using Wetware.Queue;
 namespace Wetware.Host.Startup.Layers;
 
 /// <summary>
-/// The control plane: the members, the placement of groups and machines, upgrades and readiness. While there is only the first group, it
-/// runs no task and writes nothing.
+/// The control plane: the members, the placement of Raft groups and application state machines, upgrades and readiness. While there is only
+/// the first group (group 1), it runs no task and writes nothing.
 /// </summary>
 internal sealed class GroupLayer : IAsyncDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class GroupLayer : IAsyncDisposable
     private readonly GroupUpkeep _upkeep;
     private readonly ConcurrentDictionary<GroupId, QueueUpkeep> _queues = new();
 
-    // What the loop has last seen in the first group.
+    // The values that the Raft loop has last seen in the first group, to detect changes.
     private ulong _keysRevision;
     private ulong _directoryRevision;
     private int _level = Protocol.ClusterLevel.First;
@@ -135,7 +135,9 @@ internal sealed class GroupLayer : IAsyncDisposable
         });
     }
 
-    /// <summary>Puts a new replica on the write path, with its two machines. Without a state, it takes the replica off.</summary>
+    /// <summary>
+    /// Registers a new replica with the router, with its queues and its application state machine. A null state unregisters the replica.
+    /// </summary>
     private void ChangeReplica(RaftGroup group, GroupState? state)
     {
         if (state is null)
@@ -183,8 +185,8 @@ internal sealed class GroupLayer : IAsyncDisposable
     }
 
     /// <summary>
-    /// The placement groups that have a leader and can take new queues. A group with a state machine is left out: it gets only the
-    /// queues that ask for it.
+    /// The groups other than the first that have a leader and can take new queues. A group with a state machine is left out: it gets only
+    /// the queues that ask for it.
     /// </summary>
     private async Task<List<GroupId>> FindLedAsync()
     {

@@ -13,7 +13,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Startup.Layers;
 
-/// <summary>The jobs that follow the directory of groups: this node's replicas, and on the leader their placement and splits.</summary>
+/// <summary>
+/// The background jobs that act on the directory (the planned members of each Raft group). Every node starts and deletes its own replicas.
+/// The leader of group 1 also places and splits groups.
+/// </summary>
 internal sealed class GroupUpkeep
 {
     private readonly ConsensusLayer _consensus;

@@ -54,7 +54,9 @@ internal sealed class MachineLayer : IAsyncDisposable
 
     public MachineAdmin Admin { get; }
 
-    /// <summary>Called when the directory of groups has changed, which every change of the hosts of machines does too.</summary>
+    /// <summary>
+    /// Called when the directory of Raft groups has changed. That includes every change of which members have registered a state machine.
+    /// </summary>
     public void Wake()
     {
         Locator.Forget();

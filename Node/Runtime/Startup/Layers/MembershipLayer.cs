@@ -49,7 +49,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
         _peer = access.Peer;
         _unsaved = new(linesAtOnce: 1, secondsEach: 60, env.Time);
 
-        // A key is not safe for concurrent use, so the search has its own.
+        // A key is not safe for concurrent use, so the search for peers gets its own copy.
         _boot = env.Own(
             new BootLoop(access.Key.Copy(), _options.Namespace, NodeEnvironment.NewSeed(), access.Admission, env.Jobs, _logger)
             {
@@ -78,8 +78,8 @@ internal sealed class MembershipLayer : IAsyncDisposable
     public IEnumerable<Multiaddr> Told => _options.Join.Select(Endpoints.ParseDial).Concat(_boot.Told);
 
     /// <summary>
-    /// How long a node without data should wait to be found by an existing cluster before it founds one. If it remembers peers,
-    /// there was a cluster. Otherwise, it waits only if it has a stable address at which members could look for it, and has not
+    /// How long a node without data should wait to be found by an existing cluster before it founds (bootstraps) a new one. If it remembers
+    /// peers, there was a cluster. Otherwise, it waits only if it has a stable address at which members could look for it, and has not
     /// searched for them itself.
     /// </summary>
     public TimeSpan Listening =>
@@ -112,7 +112,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
     public IEnumerable<Multiaddr> Known => Told.Concat(_remembered).Concat(_boot.Found).Concat(Gossip.Table.AddressesBut(_peer));
 
     /// <summary>
-    /// Makes sure that no other process runs as this node, as far as the peers that it remembers know.
+    /// Checks that no other process runs with this node's identity, by asking the remembered and the configured peers.
     /// </summary>
     /// <exception cref="WetwareException">There is one.</exception>
     public static Task RequireNoTwinAsync(NodeEnvironment env, AccessLayer access, CancellationToken cancellationToken)
@@ -238,7 +238,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
             return (unknown.Peer, [.. unknown.Profile.Addresses]);
         }
 
-        // Fall back to the remembered peers: a node that repairs its snapshot has no directory, and others cannot introduce
+        // Fall back to the remembered peers: a node that repairs its snapshot cannot read its list of members, and others cannot introduce
         // themselves to it.
         var remembered = _remembered.Where(address => !address.Peer.IsNone && MemberInfo.IsOf(node, address.Peer)).ToArray();
         return remembered is [var first, ..] ? (first.Peer, remembered) : null;

@@ -12,8 +12,9 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Startup.Layers;
 
 /// <summary>
-/// Fetches what readiness depends on, so that a probe never waits: the plan for this node, and whether its broken machines work elsewhere.
-/// On a ready node without machines, it runs only when the directory changes. Safe for concurrent use.
+/// Fetches in the background what readiness depends on, so that a probe never waits: the replicas that the placement directory plans for
+/// this node, and whether its failed state machines work on other nodes. On a ready node without machines, it runs only when the directory
+/// changes. Safe for concurrent use.
 /// </summary>
 internal sealed class ReadinessMonitor : IAsyncDisposable
 {
@@ -25,7 +26,7 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
     private readonly BackgroundJob _job;
     private volatile Plan _plan = new(0, 0, [], []);
 
-    // The revision of the directory in the first group: zero if there is none, and the highest number until that is known.
+    // The revision of the directory: zero if there is no directory, and <c>ulong.MaxValue</c> until the revision is known.
     private ulong _revision = ulong.MaxValue;
 
     public ReadinessMonitor(
@@ -45,14 +46,14 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
 
     public HealthReport Check() => _gate.Judge(_consensus.Health.Read());
 
-    /// <summary>Called on the loop at the start, and with each change of the directory.</summary>
+    /// <summary>Called on the Raft loop at the start, and with each change of the directory.</summary>
     public void Observe(ulong revision)
     {
         Volatile.Write(ref _revision, revision);
         _job.Wake();
     }
 
-    /// <summary>The conditions of this node's machines, and of the replicas that it lacks.</summary>
+    /// <summary>The health conditions of this node's state machines, and of the planned replicas that it does not have yet.</summary>
     public IEnumerable<HealthCondition?> ReadConditions()
     {
         var plan = _plan;
@@ -92,7 +93,7 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
         var subject = new ConditionSubject(record?.Group ?? default, name);
         if (_consensus.Group.Topology is { IsReady: true, Level: < FeatureLevel.Machines })
         {
-            // Only a warning: the level can be raised only after the rollout, which an error would block.
+            // Only a warning: the cluster level (format version) can be raised only after the rollout, which an error would block.
             return New(ConditionKind.ReplicaPending, subject, $"machine '{name}' needs cluster level 2") with
             {
                 Severity = ConditionSeverity.Warning,

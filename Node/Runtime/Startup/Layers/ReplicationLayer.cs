@@ -8,7 +8,9 @@ using Wetware.Host.Services.Queues.Local;
 
 namespace Wetware.Host.Startup.Layers;
 
-/// <summary>The write path of the node, from a request to the replica of its group. The node's own keys take it too.</summary>
+/// <summary>
+/// The write path of the node, which routes a request to a replica of its Raft group. The node's internal writes use it too.
+/// </summary>
 internal sealed class ReplicationLayer
 {
     public ReplicationLayer(NodeEnvironment env, AccessLayer access, ConsensusLayer consensus)
@@ -31,7 +33,7 @@ internal sealed class ReplicationLayer
 
     public PayloadFetcher Payloads { get; }
 
-    /// <summary>The queues and keys of the first group.</summary>
+    /// <summary>The queues and keys of the first group: Raft group 1, which every member replicates.</summary>
     public ReplicaQueues First { get; }
 
     /// <summary>Carries out commands of the node itself in the first group, exactly once each.</summary>

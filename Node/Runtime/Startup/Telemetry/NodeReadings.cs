@@ -15,7 +15,9 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
 {
     private static readonly TimeSpan s_readingMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest validity that 'ww auth' gives.</summary>
+    /// <summary>
+    /// The time until expiry that is reported while there is no client certificate: the longest validity that 'ww auth' issues.
+    /// </summary>
     private static readonly TimeSpan s_withoutClients = TimeSpan.FromDays(36_500);
 
     private bool _hasSeenClients;
@@ -62,14 +64,18 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
 
     public long Keys() => node.Consensus.States.Machines.Sum(static machine => machine.Queues.Keys);
 
-    /// <summary>Null if the disk does not answer within a second. A network disk can hang, so a question in progress is shared.</summary>
+    /// <summary>
+    /// Null if the disk does not answer within a second. A network disk can hang, so concurrent callers share one measurement.
+    /// </summary>
     public (long Available, long Capacity)? DiskSpace()
     {
         var answer = _space is { IsCompleted: false } pending ? pending : _space = Task.Run(node.Env.Folder.MeasureSpace);
         return Task.WaitAny([answer], s_readingMax) == 0 && answer.IsCompletedSuccessfully ? answer.Result : null;
     }
 
-    /// <summary>Blocks until the Raft loop has answered, so it must not be called on a loop. Empty if that takes over a second.</summary>
+    /// <summary>
+    /// Blocks until the Raft loop has answered, so it must not be called on that loop. Empty if that takes over a second.
+    /// </summary>
     public IReadOnlyList<QueueSum> Queues()
     {
         var answer = node.Consensus.Loop.CallAsync(node.Consensus.Group.Id, node.Consensus.States.ListQueues);

@@ -5,8 +5,9 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// A snapshot of a running machine, for which two threads meet. The thread that writes the snapshot waits until the machine's thread has
-/// applied all earlier entries. The machine's thread then waits until the state is written, unless the machine has captured a copy.
+/// Takes a snapshot of a running application state machine, and synchronizes the two threads involved. The thread that writes the snapshot
+/// waits until the machine's thread has applied all earlier entries. The machine's thread then waits until the state is written, unless the
+/// machine has captured a copy.
 /// </summary>
 /// <param name="saver">Writes and verifies it.</param>
 /// <param name="saved">Learns the size of the snapshot.</param>

@@ -6,11 +6,12 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Finds out whether the instances of a machine share state. For example, a counter is 0 at the start, and one instance gets to 1. If
-/// another then has 1 too, the counter is outside the instances. Not safe for concurrent use.
+/// Finds out whether the instances of an application's state machine share state. For example, a counter is 0 at the start, and one
+/// instance gets to 1. If another then has 1 too, the counter is outside the instances. Not safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Shared objects as such prove nothing: a logger or a price list is no state. So each finding rests on a change that spreads.
+/// Shared objects as such prove nothing: a logger or a price list is no state. So sharing is reported only if a change in one instance
+/// shows up in another.
 /// </remarks>
 internal sealed class SharedStateCheck
 {
@@ -25,7 +26,10 @@ internal sealed class SharedStateCheck
     /// </summary>
     private const int GrownBytesMin = 16 << 10;
 
-    /// <summary>Bytes of snapshots after which the probe and the observation each end, so that they delay a large state little.</summary>
+    /// <summary>
+    /// The probe and the observation each stop after comparing this many bytes of snapshots, so that they add little delay to a large
+    /// state.
+    /// </summary>
     private const int ComparedBytesMax = 256 << 20;
 
     /// <summary>The most variants of the state that <see cref="Probe"/> tries.</summary>
@@ -57,7 +61,7 @@ internal sealed class SharedStateCheck
         _entriesLeft = Math.Min(EntriesMax, _comparisonsMax);
     }
 
-    /// <summary>Whether nothing is checked, because a new instance has no digest and a very large snapshot.</summary>
+    /// <summary>Whether nothing is checked, because a new instance has no digest (state hash) and a very large snapshot.</summary>
     public bool IsTooLarge { get; }
 
     /// <summary>
@@ -157,7 +161,8 @@ internal sealed class SharedStateCheck
     }
 
     /// <summary>
-    /// Evaluates a predicate on a new instance, and disposes of that. Returns false if none can be created, or the machine throws.
+    /// Evaluates a predicate on a new instance, and then disposes of the instance. Returns false if none can be created, or the machine
+    /// throws.
     /// </summary>
     private bool WithNew(Func<IReplicatedMachine, bool> holds)
     {

@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>One of several references to stored bytes. The last one that is disposed of disposes of them.</summary>
+/// <summary>A reference-counted handle to stored bytes. Disposing of the last handle disposes of the bytes.</summary>
 internal sealed class SharedStoredBytes : IStoredBytes
 {
     private readonly IStoredBytes _bytes;

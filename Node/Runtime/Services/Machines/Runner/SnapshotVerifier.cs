@@ -4,7 +4,10 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>Loads a snapshot into a second instance, on a thread of its own, while it is written. Owned by the writer.</summary>
+/// <summary>
+/// Verifies the snapshot of an application's state machine while it is being written, by loading it into a second instance on another
+/// thread. Only the writing thread may call it.
+/// </summary>
 internal sealed class SnapshotVerifier : IDisposable
 {
     private readonly Channel<byte[]> _chunks = Channel.CreateBounded<byte[]>(Limits.VerifierBufferBytes / Limits.ChunkBytes);
@@ -39,7 +42,7 @@ internal sealed class SnapshotVerifier : IDisposable
             MachineCore? core = null;
             try
             {
-                // An application that hands out one instance would load the snapshot over its own state.
+                // Skip the check if the factory returns the running instance, because the load would overwrite the live state.
                 core = new MachineCore(registration) is var made && !ReferenceEquals(made.Machine, running) ? made : null;
                 if (core is not null)
                 {

@@ -8,8 +8,9 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Produces variants of a new machine's state without a command, by raising a number or adding an item to a collection. It changes one
-/// place at a time, and only places outside the instance: static fields and objects that instances have in common.
+/// Produces variants of the initial state of an application's state machine, to detect state that its instances share. It works without a
+/// command, by raising a number or adding an item to a collection. It changes one place at a time, and only places outside the instance:
+/// static fields and objects that instances have in common.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Trimmed)]
@@ -29,7 +30,7 @@ internal static class StateVariants
     /// </summary>
     private const int Step = 100;
 
-    /// <summary>Reads a spare instance with each variant. Between two reads, everything is as it was.</summary>
+    /// <summary>Applies each variant in turn, calls <c>read</c> on an unused instance, and undoes the change again.</summary>
     public static IEnumerable<T> Read<T>(IReplicatedMachine spare, IReplicatedMachine other, Func<IReplicatedMachine, T> read)
     {
         foreach (var (change, undo) in OfCommonObjects(spare, other, DepthMax).Concat(OfStaticFields(spare.GetType())))
@@ -166,7 +167,7 @@ internal static class StateVariants
         }
         catch (Exception)
         {
-            // The number is the highest, or the type has no such constructor.
+            // No variant is possible: the number would overflow, or the type has no suitable constructor.
             return [];
         }
     }

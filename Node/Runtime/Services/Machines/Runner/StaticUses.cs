@@ -5,8 +5,8 @@ using System.Reflection.Emit;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// The static fields that a method of a machine uses, by its IL and that of the application's methods that it calls. Without IL, as under
-/// Native AOT, there are none.
+/// The static fields that a method of an application's state machine uses. They are found in its IL, and in the IL of the application's
+/// methods that it calls. Without IL, as under Native AOT, there are none.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = StateVariants.Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = StateVariants.Trimmed)]

@@ -9,9 +9,10 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// The part of a group's snapshot that belongs to a machine of the application. It precedes the state of the queue machine: "WWM1", the
-/// clock, the name after its length, and two sections. With "WWM2", the former name follows the name in the same way. The first section is
-/// what the machine has saved, and is empty before its first snapshot. The second has the entries after that; see <see cref="MachineHistory"/>.
+/// The part of a group's snapshot that belongs to a state machine of the application. It precedes the state of the queue machine: "WWM1",
+/// the clock, the length-prefixed name, and two sections. With "WWM2", the former name follows the name in the same way. The first section
+/// is what the machine has saved, and is empty before its first snapshot. The second has the entries after that; see
+/// <see cref="MachineHistory"/>.
 /// </summary>
 /// <param name="Names">The names of the machine.</param>
 /// <param name="Clock">The latest time of its entries.</param>
@@ -112,7 +113,7 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
         return section.Length;
     }
 
-    /// <summary>Gives the saved state, if there is one, to a new core.</summary>
+    /// <summary>Loads the saved state, if there is one, into a new instance of the machine.</summary>
     /// <exception cref="MachineStoppedException">Its build cannot load it.</exception>
     public void LoadInto(MachineCore core)
     {

@@ -2,7 +2,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues.Access;
 
-/// <summary>A command that a session may give.</summary>
+/// <summary>A queue command that has passed the check of a session's rights.</summary>
 /// <param name="Bytes">The command, with the account if it creates something.</param>
 internal readonly record struct CheckedCommand(ReadOnlyMemory<byte> Bytes)
 {

@@ -7,12 +7,15 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Access;
 
 /// <summary>
-/// Gives a query its permit only while its group answers. Otherwise, a few queries to a group without a quorum would hold all permits of their
-/// account, and stop its queries to other groups. They wait for one small query that they share. Safe for concurrent use.
+/// Makes a query take its concurrency permit only while its Raft group answers. Otherwise, a few queries to a group without a quorum would
+/// hold all permits of their account, and block its queries to other groups. Waiting queries share one small probe query. Safe for
+/// concurrent use.
 /// </summary>
 internal sealed class GroupProbes(IGroupRouter queues)
 {
-    /// <summary>How long an answer counts. Queries that get their permit in this time after a failure hold it until they fail.</summary>
+    /// <summary>
+    /// How long a probe's answer is reused. If the group fails meanwhile, the queries that get a permit hold it until they fail.
+    /// </summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long queries that already have a permit wait for a probe. Then they give the permit back.</summary>

@@ -19,26 +19,28 @@ namespace Wetware.Host.Services.Queues.Access;
 /// Decides which queues the commands and queries of a session can use, and how. The queues of the cluster itself are out of reach for all
 /// sessions. Safe for concurrent use.
 /// </summary>
-/// <param name="names">The names of the queues in the first group, because most commands contain numbers only.</param>
+/// <param name="names">The names of the queues in Raft group 1, because most commands contain numbers only.</param>
 /// <param name="placed">The names of the other queues.</param>
 /// <param name="rights">The rights of the session.</param>
 /// <param name="commandBudget">Refuses commands for which there is no memory.</param>
 internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRights rights, CommandBudget commandBudget)
 {
-    /// <summary>Uses of one command beyond which their set is not reused, because clearing it would take long.</summary>
+    /// <summary>
+    /// The set of a command's queue uses is not returned to the pool if it has more entries than this, because clearing it would take long.
+    /// </summary>
     private const int ReusedUsesMax = 64;
 
     private static readonly string[] s_actions = [GrantText.Publish, GrantText.Consume, GrantText.Manage];
     private readonly uint _account = rights.Number;
 
-    // Only the pattern for all names matches the empty one. Then a key need not become a string.
+    // Only the pattern <c>*</c> matches the empty name. If the session has it, keys need no check, and so no conversion to strings.
     private readonly bool _readsAllKeys = rights.Allows(ServiceNames.Queues, GrantText.Read, "");
     private readonly bool _writesAllKeys = rights.Allows(ServiceNames.Queues, GrantText.Write, "");
 
     /// <inheritdoc cref="SessionContext.ReservedKeys"/>
     public string? ReservedKeys { get; init; }
 
-    /// <summary>Checks a command, and names the account in it if the command creates something.</summary>
+    /// <summary>Checks a command, and writes the session's account into it if the command creates something.</summary>
     /// <param name="group">The group of the command.</param>
     /// <param name="command">The command.</param>
     /// <param name="copy">Memory for the command with the account; null for an array of its own.</param>
@@ -72,8 +74,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             Check(made, GrantText.Manage);
         }
 
-        // A queue publishes its dead messages with the authority of its creator. It can be deleted before this command is applied, so each
-        // command that could create it needs the right.
+        // A queue publishes its dead letters with the rights of its creator. An existing queue may be deleted before this command is
+        // applied, so every command that could create the queue needs the right to publish to its dead-letter queue.
         if (deadLetters.Length > 0)
         {
             Check(deadLetters, GrantText.Publish);
@@ -115,7 +117,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         }
     }
 
-    /// <summary>Removes the queues from an answer to which the session has no access, and remembers a queue that was found.</summary>
+    /// <summary>
+    /// Removes from an answer the queues to which the session has no access, and caches the name of a queue that was found.
+    /// </summary>
     public ReadOnlyMemory<byte> Filter(GroupId group, ReadOnlyMemory<byte> answer)
     {
         using var message = new ScratchReader(answer);
@@ -370,7 +374,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         }
     }
 
-    /// <summary>The machine does not read headers, so malformed ones would reach every consumer of the message.</summary>
+    /// <summary>The queue state machine does not read headers, so malformed ones would reach every consumer of the message.</summary>
     private static void CheckHeaders(ReadOnlyMemory<byte> headers)
     {
         if (!HeaderCodec.IsWellFormed(headers))

@@ -32,8 +32,7 @@ internal sealed class QueueNames
         return name;
     }
 
-    /// <summary>Adds a name that is known from elsewhere. If another thread changes the names meanwhile, they are read again
-    /// later.</summary>
+    /// <summary>Caches the name of a queue. A concurrent update may lose the entry, which only causes another read later.</summary>
     public void Add(QueueId queue, string name)
     {
         if (!_names.ContainsKey(queue))

@@ -3,10 +3,15 @@ using Wetware.Host.Consensus.Storage;
 
 namespace Wetware.Host.Services.Queues.Local;
 
-/// <summary>A read that a machine waits for. Another thread does it, so that the machine can give up if the disk hangs.</summary>
+/// <summary>
+/// A disk read that the queue state machine waits for. Another thread does the read, so that the machine can time out if the disk hangs.
+/// </summary>
 internal sealed class AwaitedRead
 {
-    /// <summary>A read from the system's cache takes less time than waking a thread. On Linux, the machine does those itself.</summary>
+    /// <summary>
+    /// How often to spin before blocking, because a read from the page cache takes less time than waking a thread. Linux needs no spins:
+    /// there, the machine does cached reads itself.
+    /// </summary>
     private static readonly int s_spins = OperatingSystem.IsLinux() ? 0 : 50;
 
     private readonly object _gate = new();

@@ -8,13 +8,13 @@ using Wetware.Queue;
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>
-/// Ends leases, delays and times to live on time. The replicated clock advances only with commands, so the leader sends one when the next
-/// of them ends, and none before. While work is overdue, it sends one after another, so that the commands of clients pass between
-/// them. Safe for concurrent use.
+/// Makes leases, delays and times to live expire on time. The replicated clock advances only with commands, so the leader proposes a tick
+/// command when the next deadline is due, and none before. While work is overdue, it proposes one tick at a time, so that the commands of
+/// clients can run between them. Safe for concurrent use.
 /// </summary>
 internal sealed class DueTimer : IDisposable
 {
-    /// <summary>The longest wait before the leader checks again. It can be a new one.</summary>
+    /// <summary>The longest wait before the timer checks again, because the leader may have changed.</summary>
     private static readonly TimeSpan s_waitMax = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -36,7 +36,7 @@ internal sealed class DueTimer : IDisposable
     /// <summary>When the next lease or delay ends; 0 if there is none.</summary>
     private ulong _due;
 
-    /// <summary>The replicated clock minus the loop's clock. It is too low from a restart until the first command.</summary>
+    /// <summary>The replicated clock minus the Raft loop's clock. It is too low from a restart until the first command.</summary>
     private ulong _zero;
 
     /// <summary>The time for which the timer is set; 0 for none.</summary>
@@ -60,7 +60,7 @@ internal sealed class DueTimer : IDisposable
         );
     }
 
-    /// <summary>Sets the timer after a command. Must be called on the machine's thread.</summary>
+    /// <summary>Sets the timer after a command. Must be called on the Raft loop.</summary>
     public void Observe(QueueMachine machine)
     {
         // Round the latest deadline to a whole number of periods, so that it does not change with each command.

@@ -13,7 +13,7 @@ namespace Wetware.Host.Services.Queues.Local;
 /// </summary>
 internal sealed class KeyWatchers(RaftLoop loop, GroupId group, ReplicatedQueues state, TimeProvider time)
 {
-    /// <summary>By the hashes of their prefixes. A collision costs only a look at the change log.</summary>
+    /// <summary>The waiters, by the hashes of their prefixes. A hash collision only causes a needless check of the change log.</summary>
     private readonly WaiterTable<ulong> _waiters = new(time);
 
     private readonly QueuedTickets _queued = new();
@@ -24,11 +24,11 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, ReplicatedQueues
     /// <summary>Invariant: each waiter has been checked for the changes up to this revision.</summary>
     private ulong _observed;
 
-    /// <summary>The last key of a waiter in <see cref="_queued"/>. Each has its own.</summary>
+    /// <summary>The last id that was given to a waiter in {_queued}. Each waiter has a unique one.</summary>
     private ulong _lastKey;
 
     /// <summary>Waits until a key with a prefix has changed at a revision or later, or the time is over.</summary>
-    /// <returns>The revision from which on there can be such changes.</returns>
+    /// <returns>The lowest revision at which there can be such a change.</returns>
     public async Task<ulong> WaitAsync(QueueQuery changes, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var prefix = changes.Key;
@@ -69,7 +69,7 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, ReplicatedQueues
         }
     }
 
-    /// <summary>Wakes requests after a command or a snapshot. Must be called on the machine's thread.</summary>
+    /// <summary>Wakes requests after a command or a snapshot. Must be called on the Raft loop.</summary>
     public void Observe(QueueMachine machine, bool isReplaced)
     {
         var log = machine.KeyChanges;

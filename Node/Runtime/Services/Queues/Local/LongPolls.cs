@@ -19,11 +19,17 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, ReplicatedQueues s
 
     public KeyWatchers Keys { get; } = new(loop, group, state, time);
 
-    /// <summary>Waits until a message can be leased, or the queue has left. Each new message wakes the longest waiting consumer.</summary>
+    /// <summary>
+    /// Waits until a message can be leased, or the queue is deleted or moved to another group. Each new message wakes the longest waiting
+    /// consumer.
+    /// </summary>
     public Task<bool> AwaitReadyAsync(QueueId queue, TimeSpan timeout, CancellationToken cancellationToken) =>
         _consumers.WaitAsync(loop.CallAsync(group, () => IsReady(queue) ? null : _consumers.Add(queue)), timeout, cancellationToken);
 
-    /// <summary>Waits until a lane without a lease is due, or the queue has left.</summary>
+    /// <summary>
+    /// Waits until a lane (a separately scheduled part of a queue, such as one host's URLs in a crawl) is due and has no leased message, or
+    /// until the queue is deleted or moved.
+    /// </summary>
     public Task<bool> AwaitIdleLaneAsync(QueueId queue, TimeSpan timeout, CancellationToken cancellationToken)
     {
         return _crawlers.WaitAsync(loop.CallAsync(group, () => _crawlers.Add(group, IsDue)), timeout, cancellationToken);
@@ -39,7 +45,7 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, ReplicatedQueues s
         bool HasArrived() => state.Current.Stats(queue) is not { } stats || stats.Accepted > offset;
     }
 
-    /// <summary>Wakes requests after a command or a snapshot. Must be called on the machine's thread.</summary>
+    /// <summary>Wakes requests after a command or a snapshot. Must be called on the Raft loop.</summary>
     public void Observe(QueueMachine machine)
     {
         if (_machine != machine)

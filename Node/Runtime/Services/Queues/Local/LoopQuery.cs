@@ -5,11 +5,12 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Host.Services.Queues.Local;
 
-/// <summary>A query on its way to the loop, which writes the answer to the caller's buffer. Reused.</summary>
+/// <summary>A query on its way to the Raft loop, which writes the answer to the caller's buffer. Reused.</summary>
 internal sealed class LoopQuery
 {
     /// <summary>
-    /// The most background disk reads for one query. Each restarts the query, so after this many, the machine reads the rest itself.
+    /// The most background disk reads for one query. Each restarts the query, so after this many, the queue state machine reads the rest
+    /// itself.
     /// </summary>
     private const int FetchesMax = 16;
 
@@ -18,12 +19,12 @@ internal sealed class LoopQuery
 
     public LoopQuery() => Ask = Answer;
 
-    /// <summary>Answers the query from the current state. Must be called on the loop.</summary>
+    /// <summary>Answers the query from the current state. Must be called on the Raft loop.</summary>
     public Action Ask { get; }
 
     public (ReplicatedQueues Machine, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
 
-    /// <summary>The payload because of which there is no answer; null if there is one.</summary>
+    /// <summary>The damaged payload that prevented an answer; null if there is none.</summary>
     public DamagedPayload? Damaged { get; private set; }
 
     /// <summary>What must be read from the disk before there is an answer.</summary>

@@ -14,22 +14,28 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>
-/// Stores payloads as parts beside the log, where snapshots can refer to them. Other threads wait for the disk, so that the machine can
-/// give up if it hangs. Only one thread at a time may read.
+/// Stores message payloads in files (parts) beside the log, so that snapshots can refer to them. Other threads do the I/O, so that the
+/// queue state machine can time out if the disk hangs. Only one thread at a time may read.
 /// </summary>
 /// <param name="parts">The files.</param>
 /// <param name="readers">The threads that read.</param>
-/// <param name="patience">How long the machine waits for the disk before it says so.</param>
+/// <param name="patience">How long the machine waits for the disk before it logs a warning.</param>
 /// <param name="logger">Learns when the disk is full or hangs.</param>
 internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan patience, ILogger logger) : IPayloadFiles
 {
-    /// <summary>Files that wait to be written. Then the machine waits too, so that memory stays bounded.</summary>
+    /// <summary>
+    /// The maximum number of files that wait to be written. At this limit the machine blocks, so that memory stays bounded.
+    /// </summary>
     private const int WaitingMax = 16;
 
-    /// <summary>The same in bytes, because a large payload is one chunk.</summary>
+    /// <summary>
+    /// The maximum number of bytes that wait to be written. A count alone is not enough, because one large payload is a single file.
+    /// </summary>
     private const int WaitingBytesMax = 16 << 20;
 
-    /// <summary>How many times its patience a read can take. The machine cannot continue without it, so the consensus then stops.</summary>
+    /// <summary>
+    /// A read fails after this many times <c>patience</c>. The machine cannot continue without the data, so Raft then stops on this node.
+    /// </summary>
     private const int ReadWaitsMax = 30;
 
     private readonly object _gate = new();
@@ -134,7 +140,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
 
         _reader.Begin(readers, file, position, destination);
 
-        // The waits are counted, so that a pause of the whole process is not taken for one of the disk.
+        // Count the waits instead of reading a clock, so that a pause of the whole process is not mistaken for a hung disk.
         for (var waits = 1; !_reader.Wait(patience); waits++)
         {
             if (waits == 2)

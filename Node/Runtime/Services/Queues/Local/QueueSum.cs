@@ -6,9 +6,9 @@ namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>The counts of a queue as metrics show them.</summary>
 /// <param name="Queue">The name of the queue, or <see cref="Others"/>.</param>
-/// <param name="Group">Its placement group.</param>
+/// <param name="Group">Its Raft group.</param>
 /// <param name="Stats">Its counts, or the sums of several queues with the oldest message of all.</param>
-/// <param name="Usage">What it takes, or the sums with the largest lag.</param>
+/// <param name="Usage">Its use of memory and disk, or the sums with the largest lag.</param>
 internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats Stats, QueueUsage Usage)
 {
     /// <summary>
@@ -35,7 +35,7 @@ internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats
             ("dropped", Stats.Dropped),
         ];
 
-    /// <summary>Sums the counts of the queues that have no name in the metrics.</summary>
+    /// <summary>Returns the counts for metrics: the first <c>NamedMax</c> queues by name, and all further queues summed as one.</summary>
     public static IEnumerable<QueueSum> Of(IReadOnlyList<QueueSum> queues)
     {
         var sums = new Dictionary<string, QueueSum>(StringComparer.Ordinal);
@@ -55,7 +55,7 @@ internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats
         }
 
         Invariant.Check(sums.Count <= NamedMax + 1);
-        // Conservation: queues without a name in the metrics are counted as the others.
+        // Invariant: summing loses no message.
         Invariant.Check(queues.Sum(static queue => (long)queue.Stats.Open) == sums.Values.Sum(static sum => (long)sum.Stats.Open));
         return sums.Values;
     }

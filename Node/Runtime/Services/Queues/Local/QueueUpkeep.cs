@@ -7,7 +7,10 @@ using Wetware.Queue;
 
 namespace Wetware.Host.Services.Queues.Local;
 
-/// <summary>What the queues of a replica do without a request: they wake waiters, fire timers, and deliver outboxes. Created on the loop.</summary>
+/// <summary>
+/// The background work of a replica's queues: waking waiters, firing timers, and delivering outboxes (internal queues of messages for other
+/// groups). Created on the Raft loop.
+/// </summary>
 internal sealed class QueueUpkeep : IDisposable
 {
     private readonly ReplicaQueues _queues;
@@ -41,7 +44,7 @@ internal sealed class QueueUpkeep : IDisposable
         _relay.Observe(machine, machine.Changed);
     }
 
-    /// <summary>Runs on the loop after each change of the leader.</summary>
+    /// <summary>Runs on the Raft loop after each change of the leader.</summary>
     private void ResumeDeliveries()
     {
         _queues.Replica.Loop.Jobs.Guard.Register(() => _queues.Replica.Post(ResumeDeliveries), _queues.Group.Leadership);

@@ -4,8 +4,8 @@ using Wetware.Queue;
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>
-/// The watches that wait for their turn at a semaphore, in the order of their tokens. A change looks only at the first ones. Safe for
-/// concurrent use.
+/// The watches that wait for their turn at a semaphore, in the order of their ticket numbers (tokens). A change of keys needs to check only
+/// the first watch of each semaphore. Safe for concurrent use.
 /// </summary>
 internal sealed class QueuedTickets
 {
@@ -43,7 +43,7 @@ internal sealed class QueuedTickets
         }
     }
 
-    /// <summary>Removes a watch whose turn has come, and returns its key; null if there is none. Must be called on the machine's thread.</summary>
+    /// <summary>Removes a watch whose turn has come, and returns its key; null if there is none. Must be called on the Raft loop.</summary>
     public ulong? TakeDue(ulong hash, QueueMachine machine)
     {
         lock (_gate)

@@ -20,10 +20,13 @@ namespace Wetware.Host.Services.Queues.Local;
 /// <param name="repair">Replaces damaged payloads.</param>
 internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state, IPayloadRepair repair) : IGroupService
 {
-    /// <summary>How often all callers of <see cref="WhenChangedAsync"/> together can use the loop. On a busy node, they wait longer.</summary>
+    /// <summary>
+    /// The maximum number of checks per second on the Raft loop, for all callers of <see cref="WhenChangedAsync"/> together. On a busy
+    /// node, they wait longer.
+    /// </summary>
     private const int KeyChecksPerSecondMax = 1000;
 
-    /// <summary>The reply to a wait for a message if there is one. Otherwise it is empty.</summary>
+    /// <summary>The reply to a long poll if a message is available. Otherwise, the reply is empty.</summary>
     private static readonly byte[] s_yes = [1];
 
     private readonly LongPolls _polls = new(replica.Loop, replica.Group.Id, state, replica.Loop.Time);
@@ -33,7 +36,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
 
     public RaftGroup Group => replica.Group;
 
-    /// <summary>Must be used on the loop.</summary>
+    /// <summary>Must be used on the Raft loop.</summary>
     public ReplicatedQueues State => state;
 
     public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
@@ -48,7 +51,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
             return AnswerInPlaceAsync(request.Bytes, answer, recipient.Resumption);
         }
 
-        // The loop can read the query after its caller has stopped waiting.
+        // Copy the query, because the Raft loop may read it after its caller has stopped waiting.
         var copy = request with { Bytes = request.Bytes.ToArray() };
         return new(Group.Id == GroupInfo.First ? AnswerAsync(copy, stop) : AnswerOrDropAsync(copy, stop));
     }
@@ -66,11 +69,14 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
         return copy;
     }
 
-    /// <summary>Runs a function with the machine on the loop. It must not change the replicated state.</summary>
-    /// <exception cref="WetwareException">The loop has ended.</exception>
+    /// <summary>Runs a function with the queue state machine on the Raft loop. It must not change the replicated state.</summary>
+    /// <exception cref="WetwareException">The Raft loop has ended.</exception>
     public Task<T> CallAsync<T>(Func<QueueMachine, T> call) => replica.Loop.CallAsync(GroupInfo.First, () => call(state.Current));
 
-    /// <summary>The cluster level that this replica has applied. Its status can be older.</summary>
+    /// <summary>
+    /// The cluster level (version of the replicated behaviour) that this replica has applied. The group's status may still show an older
+    /// one.
+    /// </summary>
     public Task<int> LevelAsync() => CallAsync(static machine => machine.Level);
 
     /// <summary>Waits until one of some keys has another revision. Unlike a watch, it sees reserved keys.</summary>
@@ -94,7 +100,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
         bool HasChanged(QueueMachine machine) => keys.Any(key => machine.RevisionOf(key.Key.Span) != key.Revision);
     }
 
-    /// <summary>Called on the loop after each change of the state.</summary>
+    /// <summary>Called on the Raft loop after each change of the state.</summary>
     public void WakeWaiters(QueueMachine machine) => _polls.Observe(machine);
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
@@ -108,7 +114,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
         return Outcome.Committed(LogIndex.Zero, answer.Written);
     }
 
-    /// <summary>Gives up when the replica or its leader goes, so that another member is asked.</summary>
+    /// <summary>Answers a request, but drops it if the replica is removed or the leader changes, so that another member is asked.</summary>
     private async Task<Outcome> AnswerOrDropAsync(GroupRequest request, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, replica.Ended, Group.Leadership);
@@ -120,7 +126,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
         {
             stop.ThrowIfCancellationRequested();
 
-            // A wait has no reason to fail: its caller only has to look again.
+            // A long poll need not fail: after an empty reply, its caller simply polls again.
             return request.Kind is RequestKind.AwaitReady or RequestKind.AwaitOffset
                 ? Outcome.Committed(LogIndex.Zero, default)
                 : Outcome.Dropped($"group {request.Group}: {(failure is WetwareException ? failure.Message : "its leader has changed")}");
@@ -201,7 +207,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
                 return;
             }
 
-            // The repair must not begin on the loop.
+            // The repair must not begin on the Raft loop.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             if (!await repair.RepairForQueryAsync(this, damaged).ConfigureAwait(false))
             {

@@ -63,7 +63,9 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
 
     private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes);
 
-    /// <summary>The digest and the snapshot of an empty state at a level, with which a cluster is founded.</summary>
+    /// <summary>
+    /// The digest (state hash) and the snapshot of an empty state at a cluster level (format version). A new cluster starts from them.
+    /// </summary>
     public static (ulong Digest, byte[] Snapshot) Blank(int level)
     {
         using var machine = new QueueMachine();
@@ -187,7 +189,7 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
         };
     }
 
-    /// <summary>An idle process does not collect by itself, so it must be told that the state has become smaller.</summary>
+    /// <summary>Reports freed memory, because an idle process does not run a garbage collection by itself.</summary>
     private void ReportGarbage()
     {
         (var before, _held) = (_held, _machine.BytesHeld);

@@ -8,7 +8,9 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues.Quotas;
 
-/// <summary>The groups, for a session with a quota. Messages and keys beyond it are refused. Safe for concurrent use.</summary>
+/// <summary>
+/// Wraps the router for a session with a storage quota, and refuses messages and keys that would exceed the quota. Safe for concurrent use.
+/// </summary>
 internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long quota) : IGroupRouter
 {
     /// <summary>
@@ -26,8 +28,8 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
     public TimeProvider Time => queues.Time;
 
     /// <summary>
-    /// The cluster level of a group. This router gives clients no leader hint, because this node's count of the session's bytes
-    /// would not follow them to the leader.
+    /// The cluster level (version of the replicated behaviour) of a group. This router gives clients no leader hint, because this node's
+    /// count of the session's bytes would not follow them to the leader.
     /// </summary>
     public int LevelOf(GroupId group) => queues.LevelOf(group);
 
@@ -36,7 +38,7 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
 
     public async ValueTask<Outcome> RequestAsync(GroupRequest request, Recipient recipient, CancellationToken cancellationToken)
     {
-        // The bookkeeping must not run on the loop.
+        // The bookkeeping must not run on the Raft loop.
         recipient = recipient with { Resumption = Resumption.Alone };
         var (opensSession, bytes, hasReserve) = request.Kind == RequestKind.Command ? Read(request.Bytes) : default;
         if (opensSession)

@@ -7,8 +7,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Quotas;
 
 /// <summary>
-/// Measures what a tenant stores: its queues, their dead letters and outboxes, and its keys. These can be in any group.
-/// Groups in which nothing is expected are asked rarely, and need no quorum for it. One measurement at a time.
+/// Measures what a tenant stores: its queues, their dead letters, the messages for them that wait in other groups (outboxes), and its keys.
+/// These can be in any group. Groups in which none of its data is expected are asked rarely, with reads that need no quorum. One
+/// measurement at a time.
 /// </summary>
 /// <param name="queues">The groups.</param>
 /// <param name="homes">Knows the group of each queue.</param>
@@ -26,7 +27,7 @@ internal sealed class TenantMeter(
     /// <summary>What a message costs beside its content, so that empty ones count too.</summary>
     public const int MessageBytes = 32;
 
-    /// <summary>A group that takes longer counts with its last answer.</summary>
+    /// <summary>How long to wait for a group. If it takes longer, its previous answer is used.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
     /// <summary>The time after which all groups are asked again.</summary>
@@ -83,7 +84,7 @@ internal sealed class TenantMeter(
     public static long BytesOf(in QueueStats stats) =>
         (long)(stats.Bytes + (MessageBytes * (stats.Ready + stats.Delayed + stats.Leased + stats.Dead + stats.Waiting)));
 
-    /// <summary>The bytes beside the queues.</summary>
+    /// <summary>The tenant's bytes in a group other than those of its queues: keys, dead letters and outboxes.</summary>
     private long BytesBeside(Share share) =>
         share.KeyBytes
         + share.LetterBytes
@@ -122,7 +123,7 @@ internal sealed class TenantMeter(
         }
     }
 
-    /// <summary>What a group has of the tenant, and all its outboxes.</summary>
+    /// <summary>The tenant's data in one group, and all outboxes of that group.</summary>
     private sealed record Share(
         GroupId Group,
         long KeyBytes,

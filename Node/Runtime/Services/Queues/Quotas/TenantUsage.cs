@@ -33,13 +33,16 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
     private Task _waking = Task.CompletedTask;
     private long _inProgress;
 
-    /// <summary>Bytes of ended commands that the last measurement may have missed.</summary>
+    /// <summary>Bytes of completed commands that the last measurement may have missed.</summary>
     private long _ended;
 
     /// <summary>A timestamp for <see cref="BeginAsync"/>.</summary>
     public long Now => time.GetTimestamp();
 
-    /// <summary>Counts the bytes of a command until <see cref="End"/>. It waits only after a pause, and at the quota.</summary>
+    /// <summary>
+    /// Counts the bytes of a command until <see cref="End"/>. It waits for a measurement only if the account has been idle, or the quota
+    /// seems to be reached.
+    /// </summary>
     /// <exception cref="WetwareException">They exceed the quota, or the queues cannot be listed.</exception>
     /// <param name="bytes">What the command adds.</param>
     /// <param name="quota">The quota of its session.</param>

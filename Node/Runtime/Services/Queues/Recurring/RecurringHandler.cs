@@ -8,7 +8,9 @@ using Wire = Wetware.Protocol.Recurring.Generated;
 
 namespace Wetware.Host.Services.Queues.Recurring;
 
-/// <summary>Answers the calls of a session about recurring publishes. The rights to each are those to its queue.</summary>
+/// <summary>
+/// Answers the calls of a session about recurring (scheduled) publishes. Access to each is decided by the session's rights to its queue.
+/// </summary>
 internal sealed class RecurringHandler(RecurringStore store, SessionRights rights)
 {
     public async ValueTask ListAsync(CallContext<QueueService.ListRecurringParams.Reader, QueueService.ListRecurringResults.Builder> call)
@@ -92,12 +94,15 @@ internal sealed class RecurringHandler(RecurringStore store, SessionRights right
         }
         catch (WetwareException failure)
         {
-            // This node lacks the time zone, and could not publish if it led.
+            // This host does not know the time zone, so the node could not publish if it were the leader.
             return RecurringCodec.Encode(status with { Problem = status.Problem ?? failure.Message });
         }
     }
 
-    /// <summary>Moves the cursor past occurrences that no longer count. It never goes back, so none is published twice.</summary>
+    /// <summary>
+    /// Moves the cursor (the time up to which occurrences are handled) to now, skipping earlier occurrences. It never moves back, so none
+    /// is published twice.
+    /// </summary>
     private static RecurringStatus Restart(RecurringStatus status, DateTimeOffset now) =>
         status with
         {
@@ -147,7 +152,9 @@ internal sealed class RecurringHandler(RecurringStore store, SessionRights right
         }
     }
 
-    /// <summary>It contains a message, so the right to publish is not enough to see it.</summary>
+    /// <summary>
+    /// Whether the session may see a recurring publish. Its definition contains a message, so the right to publish is not enough.
+    /// </summary>
     private bool Sees(RecurringStatus status) =>
         rights.Allows(ServiceNames.Queues, GrantText.Consume, status.Definition.Queue)
         || rights.Allows(ServiceNames.Queues, GrantText.Manage, status.Definition.Queue);

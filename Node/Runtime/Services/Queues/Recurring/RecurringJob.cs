@@ -13,13 +13,13 @@ namespace Wetware.Host.Services.Queues.Recurring;
 /// </remarks>
 internal sealed class RecurringJob : IAsyncDisposable
 {
-    /// <summary>Occurrences in one transaction, which has less than a megabyte with them.</summary>
+    /// <summary>The maximum number of occurrences in one transaction, which keeps the transaction below a megabyte.</summary>
     private const int BatchMax = 32;
 
     /// <summary>The longest sleep. The date of the cluster can be corrected meanwhile.</summary>
     private static readonly TimeSpan s_sleepMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>The wait that becomes a problem. An election takes less.</summary>
+    /// <summary>How long publishing can be blocked before that is reported as a problem. An election takes less.</summary>
     private static readonly TimeSpan s_blockedAfter = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a round can wait for a group without a quorum.</summary>
@@ -54,7 +54,7 @@ internal sealed class RecurringJob : IAsyncDisposable
     /// <summary>Why it has not been able to publish for a while; otherwise null. Safe for concurrent use.</summary>
     public string? Problem => _problem;
 
-    /// <summary>Makes it read its key again.</summary>
+    /// <summary>Makes the job read its stored definition again.</summary>
     public void Wake() => _changed.Raise();
 
     public async ValueTask DisposeAsync()
@@ -163,7 +163,7 @@ internal sealed class RecurringJob : IAsyncDisposable
         }
     }
 
-    /// <summary>Also stores the problem if it can, so that every node shows it.</summary>
+    /// <summary>Logs a problem, and tries to store it in the replicated state, so that every node shows it.</summary>
     private async Task ReportAsync(string problem, CancellationToken stop)
     {
         if (_problem is null)

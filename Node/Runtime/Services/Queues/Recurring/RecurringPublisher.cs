@@ -11,8 +11,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Services.Queues.Recurring;
 
 /// <summary>
-/// Runs a <see cref="RecurringJob"/> for each recurring publish while this node leads the first group. It does nothing in a cluster that
-/// has never had one.
+/// Runs a <see cref="RecurringJob"/> for each recurring publish while this node leads the first group (Raft group 1). It does nothing in a
+/// cluster that has never had one.
 /// </summary>
 /// <param name="store">The recurring publishes.</param>
 /// <param name="first">The first group.</param>
@@ -40,7 +40,7 @@ internal sealed class RecurringPublisher(RecurringStore store, RaftGroup first, 
             $"recurring publish '{job.Key}' waits: {problem}"
         );
 
-    /// <summary>Called when a client has changed one. Safe for concurrent use.</summary>
+    /// <summary>Called when a client has changed a recurring publish. Safe for concurrent use.</summary>
     public void Wake()
     {
         _used.TrySetResult();
@@ -99,7 +99,7 @@ internal sealed class RecurringPublisher(RecurringStore store, RaftGroup first, 
         RecurringJob Start(string name) => new(name, store, queues, jobs, logger);
     }
 
-    /// <summary>The names of those that are not paused.</summary>
+    /// <summary>The names of the recurring publishes that are not paused.</summary>
     private async Task<List<string>> ListAsync(CancellationToken leading)
     {
         var retry = new Retry(s_pause, jobs.Time) { DelayMax = TimeSpan.FromSeconds(2) };

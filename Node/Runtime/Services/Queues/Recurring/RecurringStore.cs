@@ -11,11 +11,12 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Recurring;
 
 /// <summary>
-/// The recurring publishes in the first group: a reserved key for each, with its definition and its cursor. Safe for concurrent use.
+/// Stores the recurring publishes in the first group (Raft group 1). Each has a reserved key with its definition and its cursor: the time
+/// up to which its occurrences are handled. Safe for concurrent use.
 /// </summary>
 /// <param name="keys">The keys of the <see cref="Service"/>.</param>
 /// <param name="queues">The groups.</param>
-/// <param name="loop">The loop of the first group.</param>
+/// <param name="loop">The Raft loop.</param>
 /// <param name="first">The first group.</param>
 internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, RaftLoop loop, RaftGroup first)
 {
@@ -24,7 +25,9 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
     /// <summary>The start of the keys. The name follows.</summary>
     public const string Prefix = GrantText.Reserved + Service + "/named/";
 
-    /// <summary>The key with their number. Each change by a client writes it, and no occurrence does.</summary>
+    /// <summary>
+    /// The key that holds the number of recurring publishes. Each change by a client writes it; publishing an occurrence does not.
+    /// </summary>
     public const string Count = "count";
 
     /// <summary>Completes when the last change through this node has ended. Concurrent ones would conflict over the count.</summary>
@@ -43,7 +46,7 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
             ? (RecurringCodec.Decode(key.Value), key.Revision)
             : default;
 
-    /// <summary>Returns the next few whose names follow a name; none at the end.</summary>
+    /// <summary>Returns the next page of recurring publishes, in name order after <c>after</c>; empty at the end.</summary>
     public async Task<List<RecurringStatus>> ListAsync(string after, CancellationToken stop)
     {
         var page = await AskAsync(QueueQuery.List(KeyOf(""), after.Length > 0 ? KeyOf(after) : [], 0, isReserved: true), stop)

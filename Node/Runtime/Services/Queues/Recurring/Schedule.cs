@@ -4,13 +4,18 @@ using Wetware.Core;
 
 namespace Wetware.Host.Services.Queues.Recurring;
 
-/// <summary>The times of a recurring publish. Only their results are replicated, so nodes may have different rules for time zones.</summary>
+/// <summary>
+/// Computes the times of a recurring publish. Only the computed times are replicated, so nodes may have different time-zone data.
+/// </summary>
 internal sealed class Schedule
 {
     /// <summary>An occurrence that is later than this has been missed. A failover takes less.</summary>
     private static readonly TimeSpan s_lateMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>A clock that is set back further was wrong, and is believed at once. Vixie cron has the same limit.</summary>
+    /// <summary>
+    /// If the clock is set back by more than this, it was wrong before, and the schedule restarts from the new time. Vixie cron has the
+    /// same limit.
+    /// </summary>
     private static readonly TimeSpan s_setBackMax = TimeSpan.FromHours(3);
 
     private readonly RecurringPublish _definition;
@@ -46,7 +51,7 @@ internal sealed class Schedule
     /// <param name="cursor">Every occurrence up to this time has been published or skipped.</param>
     /// <param name="now">The date of the cluster.</param>
     /// <param name="countMax">The most occurrences.</param>
-    /// <returns>Also whether missed occurrences are left out.</returns>
+    /// <returns>The due occurrences, the new cursor, and whether missed occurrences were skipped.</returns>
     public (List<DateTimeOffset> Due, DateTimeOffset Cursor, bool Skips) Plan(DateTimeOffset cursor, DateTimeOffset now, int countMax)
     {
         if (cursor - now > s_setBackMax)
@@ -74,7 +79,9 @@ internal sealed class Schedule
         return (due, end, After(cursor) <= from);
     }
 
-    /// <summary>The name "localtime" is a file among the zones of Linux, which differs from host to host.</summary>
+    /// <summary>
+    /// Finds a time zone by name. "localtime" is refused: Linux has a zone file of that name, but it differs from host to host.
+    /// </summary>
     private static TimeZoneInfo FindZone(string name) =>
         (
             name.Equals("UTC", StringComparison.OrdinalIgnoreCase) ? TimeZoneInfo.Utc

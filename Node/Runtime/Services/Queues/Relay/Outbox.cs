@@ -28,7 +28,10 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     /// <summary>Bytes of messages in one delivery, so that it delays other commands only a little.</summary>
     private const int DeliveryBytesMax = 1 << 20;
 
-    /// <summary>While this key exists, its group takes no deliveries, and the directory gets no new entries.</summary>
+    /// <summary>
+    /// The key with which a backup pauses deliveries. While it exists, its group accepts no deliveries, and no group is added to the
+    /// cluster.
+    /// </summary>
     public static ReadOnlyMemory<byte> Hold { get; } = "ww/groups/hold"u8.ToArray();
 
     /// <summary>The limits of an outbox. When it is full, transactions that publish to its target fail.</summary>
@@ -81,7 +84,7 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
         return await (this with { Target = target }).SendAsync(queues, logger, stop).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the outbox of a deleted queue. Its messages end like those in the queue.</summary>
+    /// <summary>Deletes the outbox of a deleted queue. Its messages are discarded, like those that were in the queue.</summary>
     public async Task<QueueStatus> DeleteAsync(IGroupRouter queues, ILogger logger, CancellationToken stop)
     {
         // The queue may have moved rather than been deleted: a split records a move before it deletes the queue in its former group.

@@ -13,14 +13,15 @@ using Wetware.Queue;
 namespace Wetware.Host.Services.Queues.Relay;
 
 /// <summary>
-/// Delivers the outboxes of a group while this node leads it. Each has its own task while it has messages, so a full queue delays no other.
+/// Delivers the outboxes of a Raft group (internal queues of messages for other groups) while this node leads it. Each outbox has its own
+/// task while it has messages, so a full target queue delays no other.
 /// </summary>
 internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSupervisor jobs, ILogger logger, CancellationToken ended)
 {
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>The wait that becomes a condition. An election takes less.</summary>
+    /// <summary>How long a delivery can be blocked before that is reported as a health condition. An election takes less.</summary>
     private static readonly TimeSpan s_blockedAfter = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
@@ -32,7 +33,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
     /// <summary>The outboxes whose messages have waited for a while. Safe for concurrent use.</summary>
     public IEnumerable<HealthCondition> Conditions => _blocked.Values;
 
-    /// <summary>Starts to deliver those of some queues that are outboxes with messages. Must be called on the machine's thread.</summary>
+    /// <summary>Starts a delivery for each changed queue that is an outbox with messages. Must be called on the Raft loop.</summary>
     public void Observe(QueueMachine machine, IReadOnlyList<QueueId> changed)
     {
         for (var i = 0; i < changed.Count && group.Topology.IsLeader; i++)

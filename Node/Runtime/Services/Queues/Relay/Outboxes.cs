@@ -10,7 +10,10 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues.Relay;
 
-/// <summary>Turns a transaction across groups into one of a single group, which publishes to outboxes. Safe for concurrent use.</summary>
+/// <summary>
+/// Rewrites a transaction that publishes to other Raft groups into a transaction of a single group. Each such message goes to an outbox: an
+/// internal queue, from which it is delivered later. Safe for concurrent use.
+/// </summary>
 internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
 {
     /// <summary>Outboxes whose numbers are remembered. Beyond it, all are looked up again.</summary>
@@ -18,7 +21,7 @@ internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
 
     private readonly ConcurrentDictionary<(GroupId From, int Epoch, QueueId Target), QueueId> _known = new();
 
-    /// <summary>Returns the command for a group's machine. It has the same session, and its operations have the same places.</summary>
+    /// <summary>Returns the rewritten command. It has the same client session, and its operations have the same positions.</summary>
     /// <param name="group">The group that carries it out.</param>
     /// <param name="command">A checked command of the kind <c>across</c>.</param>
     /// <param name="targets">Its queues in other groups.</param>

@@ -7,18 +7,24 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Splits;
 
 /// <summary>
-/// Chooses where the numbers of a restored or recovered cluster continue. Clients and people may still have numbers that its predecessor
-/// gave out after the backup, or that another restore of that backup gave out. So it leaves a gap, and such numbers name nothing.
+/// Chooses where the numbers of queues, revisions and crawls continue in a restored or recovered cluster. Clients and people may still hold
+/// numbers that were issued after the backup, by the old cluster or by another restore of that backup. So the numbers skip ahead, and a
+/// stale one refers to nothing.
 /// </summary>
 internal static class NumberGaps
 {
-    /// <summary>Splits take no queue with a higher number.</summary>
+    /// <summary>The highest number of a queue that a split can move.</summary>
     private const int QueueNumberMax = (int.MaxValue / 2) - 1;
 
-    /// <summary>The key that marks a cluster whose new groups need gaps too, because its predecessor may have had them.</summary>
+    /// <summary>
+    /// The key that marks a restored cluster. Its new groups need gaps too, because the old cluster may have had groups with the same ids.
+    /// </summary>
     public static ReadOnlySpan<byte> Mark => "ww/restored"u8;
 
-    /// <summary>A random share of the remaining numbers: at first 1 to 17 million. So any number of restores leaves some.</summary>
+    /// <summary>
+    /// Returns a queue number after a gap. The gap is a random share of the remaining numbers, at first 1 to 17 million, so repeated
+    /// restores never use them all.
+    /// </summary>
     public static uint AfterQueue(uint last)
     {
         var left = QueueNumberMax - (int)Math.Min(last, QueueNumberMax);
@@ -26,8 +32,9 @@ internal static class NumberGaps
     }
 
     /// <summary>
-    /// The Unix time in microseconds. No group has a million changes a second, so revisions keep growing across restores, and can serve as
-    /// fencing tokens. They stay below 2^53, which JSON can carry. If the clock is behind, the gap is large and random.
+    /// Returns a revision after a gap: the Unix time in microseconds. No group has a million changes a second, so revisions keep growing
+    /// across restores, and can serve as fencing tokens. They stay below 2^53, which JSON can carry. If the clock is behind, the gap is
+    /// large and random.
     /// </summary>
     public static ulong AfterRevision(ulong last, DateTimeOffset now) =>
         (ulong)Math.Max(0, (now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond) is var time && time > last
@@ -49,7 +56,9 @@ internal static class NumberGaps
             ? []
             : await CreateCommandsAsync(groups, group, level, stop).ConfigureAwait(false);
 
-    /// <summary>The same in any cluster, for a group that was recovered by itself.</summary>
+    /// <summary>
+    /// The commands that leave the gaps in a group, even if the cluster was never restored. Used when a single group is recovered.
+    /// </summary>
     public static async Task<ReadOnlyMemory<byte>[]> CreateCommandsAsync(
         IGroupRouter groups,
         GroupId group,

@@ -9,8 +9,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Splits;
 
 /// <summary>
-/// The split that is in progress: a key of the first group. At most one further key says how far it is. Without one, it is cancelled, so
-/// that cancelling needs no room on a disk.
+/// The plan of the split in progress, which moves queues from one Raft group to a new one. It is stored as a key in group 1. At most one
+/// further key holds its stage. A plan without a stage key is cancelled, so cancelling only deletes a key, and needs no disk space.
 /// </summary>
 /// <param name="Source">The group that is split.</param>
 /// <param name="Target">The new group.</param>
@@ -95,7 +95,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
 
     public QueueId After(uint queue) => new(queue) { Group = Target };
 
-    /// <summary>Its queues that a group has, in service or not.</summary>
+    /// <summary>The queues of this plan that a group has, whether or not they are in service.</summary>
     public async Task<List<QueueInfo>> ListInAsync(GroupId group, IGroupRouter queues, CancellationToken stop) =>
         [
             .. (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues.IntersectBy(Queues, static queue =>
@@ -112,7 +112,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
         return [.. homes, .. tombstones, .. moves.Select(static move => move.Put())];
     }
 
-    /// <summary>The operations that start it, unless another one is in progress.</summary>
+    /// <summary>The operations that start this split, unless another split is in progress.</summary>
     public QueueOperation[] Start()
     {
         Invariant.Check(Target.Value > Source.Value && Queues.Length > 0 && Queues.Order().SequenceEqual(Queues));
@@ -124,7 +124,10 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     private static string? MissingIn(List<QueueInfo> set) =>
         set.Select(static queue => queue.Options.DeadLetters).Except(["", .. set.Select(static queue => queue.Name)]).FirstOrDefault();
 
-    /// <summary>The heaviest set stays, and each further one goes to the lighter side. Bytes, traffic and number count equally.</summary>
+    /// <summary>
+    /// Divides sets of queues between the two groups. The heaviest set stays, and each further one goes to the lighter side. Bytes, traffic
+    /// and the number of queues have equal weight.
+    /// </summary>
     private static List<List<QueueInfo>> Halve(List<List<QueueInfo>> sets)
     {
         var all = sets.SelectMany(static set => set).Select(static queue => queue.Stats).ToArray();

@@ -5,8 +5,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Splits;
 
 /// <summary>
-/// What becomes of a split when one of its groups is recovered or dropped. In the pause, the group that has survived has the truth: a source
-/// fills the new group again, and a new group keeps the queues if it has all of them. Otherwise, they stay in the source.
+/// Decides how a split (a move of queues to a new group) continues when one of its groups is recovered or dropped. While the moving queues
+/// are out of service, the surviving group is authoritative. A surviving source copies them to the new group again. A surviving new group
+/// keeps them if it has all of them; otherwise, they stay in the source.
 /// </summary>
 internal static class SplitRecovery
 {
@@ -59,8 +60,8 @@ internal static class SplitRecovery
     }
 
     /// <summary>
-    /// Leaves no queue of a recovered group out of service: its replica may have missed the end of a split. The caller then deletes those
-    /// that the directory has elsewhere.
+    /// Puts the queues of a recovered group back in service, because its replica may have missed the end of a split. The caller then
+    /// deletes the queues that the directory places in another group.
     /// </summary>
     public static async Task ReopenAsync(GroupId group, IGroupRouter groups, CancellationToken stop)
     {

@@ -9,8 +9,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Splits;
 
 /// <summary>
-/// Carries out one stage of a split. All that it knows is in the groups, so another node can continue at any time, also
-/// while this one still runs. It has no clock.
+/// Runs one stage of a split, which moves queues from one Raft group to a new one. All its state is replicated, so another node can
+/// continue at any time, also while this one still runs. It has no clock.
 /// </summary>
 /// <param name="plan">The split, from a linearizable read.</param>
 /// <param name="queues">The groups.</param>
@@ -19,10 +19,16 @@ namespace Wetware.Host.Services.Queues.Splits;
 /// <param name="stop">Cancels the work.</param>
 internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> pause, ILogger logger, CancellationToken stop)
 {
-    /// <summary>Passes that copy what was published during the previous one. Then the queues close, however much is left.</summary>
+    /// <summary>
+    /// The maximum number of catch-up passes, each of which copies what was published during the previous one. Then the queues are taken
+    /// out of service (closed), however much is left.
+    /// </summary>
     private const int PassesMax = 5;
 
-    /// <summary>Pauses in which the source's outboxes can deliver their earlier messages. Then later ones can overtake these.</summary>
+    /// <summary>
+    /// The maximum number of pauses to wait for the source's outboxes (its queues of messages for other groups) to drain. After that, later
+    /// messages can overtake those that remain.
+    /// </summary>
     private const int PausesMax = 100;
 
     /// <summary>Queues or keys that are copied at the same time, so that many small ones are closed only briefly.</summary>
@@ -261,7 +267,9 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
         }
     }
 
-    /// <summary>Copies a part. The next one is zero after the last, or if the queue was deleted.</summary>
+    /// <summary>
+    /// Copies one part of a queue. <c>Next</c> is where the following part starts: zero after the last part, or if the queue was deleted.
+    /// </summary>
     private async Task<(ulong Next, ulong Copied, int Bytes)> CopyAsync(Transfer part)
     {
         var read = await queues.SendAsync(new(plan.Source, RequestKind.Query, part.Encode(RequestKind.Query)), stop).ConfigureAwait(false);

@@ -6,7 +6,9 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues.Splits;
 
-/// <summary>A step of a split: the query that reads a part of a queue, or the command that stores it.</summary>
+/// <summary>
+/// A step in moving a queue to a new Raft group (a split): the query that reads a part of a queue, or the command that stores it.
+/// </summary>
 /// <param name="Step">The kind.</param>
 /// <param name="Queue">The number of the queue, which is the same in both groups.</param>
 internal readonly record struct Transfer(TransferStep Step, uint Queue = 0)
