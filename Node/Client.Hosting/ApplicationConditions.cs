@@ -5,14 +5,15 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>The conditions of a host's consumers, singletons and declared queues. Safe for concurrent use.</summary>
+/// <summary>The health conditions of a .NET host's consumers, singletons and declared queues. Safe for concurrent use.</summary>
 /// <remarks>
-/// A fault stops a rollout only if that part has never worked on this copy, and the copy is new. Suppose that a database fails after a
-/// week, and the singleton throws on each copy in turn. The build is not the cause, and without a ready copy, nobody would get traffic.
+/// A fault stops a rollout only if the failing part has never worked in this instance (copy) of the application, and the instance is new.
+/// Suppose that a database fails after a week, and the singleton throws in each instance in turn. The build is not the cause, and if no
+/// instance were ready, none would get traffic.
 /// </remarks>
 internal sealed class ApplicationConditions
 {
-    /// <summary>How long a copy counts as new.</summary>
+    /// <summary>How long an instance of the application counts as new.</summary>
     private static readonly TimeSpan s_newMax = TimeSpan.FromMinutes(10);
 
     private readonly long _createdAt = TimeProvider.System.GetTimestamp();
@@ -30,7 +31,7 @@ internal sealed class ApplicationConditions
             StopsRollout = true,
         };
 
-    /// <summary>Adds a source, which must not wait.</summary>
+    /// <summary>Adds a function that reports a condition. It must not block.</summary>
     public void Add(Func<HealthCondition?> source) => ImmutableInterlocked.Update(ref _sources, sources => sources.Add(source));
 
     public IEnumerable<HealthCondition> Read() => _sources.Select(static source => source()).OfType<HealthCondition>();

@@ -17,7 +17,7 @@ public static class ServiceNames
     /// </summary>
     public const string Peering = "peering";
 
-    /// <summary>Shows and changes the members of the consensus, and copies its state.</summary>
+    /// <summary>Shows and changes the cluster's Raft members, and makes backups of the replicated state.</summary>
     public const string MemberAdmin = "member-admin";
 
     /// <summary>Running programs on the node.</summary>
@@ -26,7 +26,7 @@ public static class ServiceNames
     /// <summary>Publishes to topics, and subscribes to them.</summary>
     public const string PubSub = "pubsub";
 
-    /// <summary>The anchors of all nodes. They also give access to the same services on other nodes.</summary>
+    /// <summary>The anchors (named slots in memory) of all nodes. They also give access to the same services on other nodes.</summary>
     public const string Anchors = "anchors";
 
     /// <summary>Creates channels in the memory of the node.</summary>
@@ -38,13 +38,15 @@ public static class ServiceNames
     /// <summary>The global registry of processes.</summary>
     public const string Names = "names";
 
-    /// <summary>Content by its id.</summary>
+    /// <summary>Blobs: files that are addressed by the hash of their content.</summary>
     public const string Blobs = "blobs";
 
     /// <summary>The replicated state machines of applications.</summary>
     public const string Machines = "machines";
 
-    /// <summary>HTTP requests of programs, with the address guard and the politeness of crawls.</summary>
+    /// <summary>
+    /// HTTP requests of WebAssembly programs. They are subject to the same address restrictions and per-host delays as crawls.
+    /// </summary>
     public const string Http = "http";
 
     /// <summary>Starts and manages programs that outlive their starter. The account also needs <see cref="Processes"/>.</summary>

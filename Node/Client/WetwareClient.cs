@@ -44,7 +44,7 @@ public sealed class WetwareClient : IAsyncDisposable
     public WetwareSession Session { get; }
 
     /// <summary>The address of the current node.</summary>
-    /// <exception cref="WetwareException">The client of a host has not connected yet.</exception>
+    /// <exception cref="WetwareException">The client was registered with a .NET host, and has not connected yet.</exception>
     public Multiaddr Address => Link.Remote.Address;
 
     /// <summary>
@@ -53,9 +53,10 @@ public sealed class WetwareClient : IAsyncDisposable
     public bool IsPinned => !Link.Remote.Address.Peer.IsNone;
 
     /// <summary>
-    /// The id of the cluster's incarnation; zero until the first node has joined a cluster. It changes when the client reaches a cluster
-    /// that was restored, recovered or founded anew. Queues are then found again by their names, and watches reset. Leases, readers and
-    /// crawls from before fail as conflicts. Offsets that the program has stored can stand for other messages.
+    /// The id of the cluster's incarnation (one continuous history of its data); zero until the first node has joined a cluster. It changes
+    /// when the client reaches a cluster that was restored, recovered or founded anew. Queues are then found again by their names, and
+    /// watches reset. Leases, readers and crawls from before fail as conflicts. Offsets that the program has stored can stand for other
+    /// messages.
     /// </summary>
     public ulong Incarnation => _source.Current.Incarnation.Id;
 
@@ -128,7 +129,7 @@ public sealed class WetwareClient : IAsyncDisposable
     }
 
     /// <summary>Dials in the background until a node answers, or the client is disposed.</summary>
-    /// <returns>The failure of the first round; null if a node has answered in it.</returns>
+    /// <returns>The failure of the first pass through the addresses; null if a node has answered in that pass.</returns>
     internal Task<WetwareException?> KeepDialing()
     {
         var first = new TaskCompletionSource<WetwareException?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -156,12 +157,12 @@ public sealed class WetwareClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// Opens a session with the current node that has a part of this client's rights, for a program or for another component. It ends with
-    /// the connection to this node.
+    /// Opens a session with the current node that has a subset of this client's rights, for a program or for another component. It ends
+    /// with the connection to this node.
     /// </summary>
-    /// <param name="grants">The part, in the form of policies: <c>view</c>, <c>queues.publish=orders/*</c>.</param>
+    /// <param name="grants">The rights of the session, written as in policies: <c>view</c>, <c>queues.publish=orders/*</c>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="WetwareException">A text is invalid, or the node was lost.</exception>
+    /// <exception cref="WetwareException">A grant is invalid, or the node was lost.</exception>
     public Task<WetwareSession> OpenSessionAsync(IReadOnlyList<string> grants, CancellationToken cancellationToken = default) =>
         RpcFailures.TranslateAsync(
             async () =>
@@ -186,7 +187,7 @@ public sealed class WetwareClient : IAsyncDisposable
     /// <summary>
     /// Runs work that lives on one node, such as a subscription. Each time that its node is lost, the work starts again on the next one.
     /// </summary>
-    /// <param name="work">Uses <see cref="Session"/>, and lets the failure of a lost connection pass.</param>
+    /// <param name="work">Uses <see cref="Session"/>, and must not catch the exception of a lost connection.</param>
     /// <param name="cancellationToken">Ends the wait for another node.</param>
     /// <exception cref="WetwareException">No other node answered within <see cref="WetwareClientOptions.OutageMax"/>.</exception>
     public Task<T> KeepRunningAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken = default)
@@ -299,7 +300,7 @@ public sealed class WetwareClient : IAsyncDisposable
             }
             catch (WetwareException failure)
             {
-                // That nothing listens at one address says less than the refusal of a node that runs.
+                // Prefer the more informative error: a refusal by a running node says more than an address at which nothing listens.
                 last = IsAbsent(failure) && !IsAbsent(last) && last.Reason != FailureReason.Invalid ? last : failure;
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

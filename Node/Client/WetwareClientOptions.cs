@@ -27,12 +27,12 @@ public sealed record WetwareClientOptions
     public string? IdentityFile { get; init; }
 
     /// <summary>
-    /// Services of modules that the client will use; see <see cref="ServiceNames"/>. Among its addresses, and after the loss of its node,
-    /// it takes a node without one of them only if no other answers.
+    /// Services of modules that the client will use; see <see cref="ServiceNames"/>. When the client connects or reconnects, it chooses a
+    /// node that is missing one of these services only if no other node answers.
     /// </summary>
     public IReadOnlyList<string> PreferredServices { get; init; } = [];
 
-    /// <summary>Where the leases are noted; null outside a test cluster.</summary>
+    /// <summary>The registry in which a test cluster tracks this client's leases; null outside a test cluster.</summary>
     internal HeldLeases? Held { get; init; }
 
     /// <inheritdoc cref="SessionOwner.RetriesQueries"/>
@@ -47,7 +47,9 @@ public sealed record WetwareClientOptions
     internal PeerKey LoadKey() =>
         IdentityFile is { } path ? Identity.IdentityFile.Load(path, Crypto) : Key?.Copy() ?? PeerKey.Create(KeyKind.Ecdsa, Crypto);
 
-    /// <summary>Reads the certificate of the key again, if it was renewed. The client keeps its own if the new one is unusable.</summary>
+    /// <summary>
+    /// Reads the certificate of the key again, if it was renewed. The client keeps its present certificate if the new one is unusable.
+    /// </summary>
     internal void RenewCertificate(PeerKey key)
     {
         try

@@ -14,10 +14,10 @@ namespace Wetware.Client;
 /// </summary>
 public sealed class WetwareSession
 {
-    /// <summary>The group with the queues.</summary>
+    /// <summary>Group 1: the Raft group of which every member has a replica.</summary>
     private const ulong QueueGroup = 1;
 
-    /// <summary>The number of batches that wait for a slow reader: some thousand records.</summary>
+    /// <summary>The most batches that are buffered for a slow reader. They hold a few thousand records.</summary>
     private const int BatchesWaitingMax = 16;
 
     private readonly ISessionSource _source;
@@ -36,11 +36,12 @@ public sealed class WetwareSession
     /// <summary>The node that serves the session. It changes when a client's node is lost.</summary>
     public PeerId Peer => _source.Current.Peer;
 
-    /// <summary>The run of the node's process.</summary>
+    /// <summary>Identifies this run of the node's process. It changes when the node restarts.</summary>
     public ServerId Server => _source.Current.Server;
 
     /// <summary>
-    /// The version and commit of the node, and the cluster levels that it supports. While there is no node, those of this library.
+    /// The version and commit of the node, and the cluster levels (versions of the replicated behaviour) that it supports. While there is
+    /// no node, those of this library.
     /// </summary>
     public Protocol.Release Release => IdempotentCalls.ReleaseOf(_source.Current);
 
@@ -74,7 +75,7 @@ public sealed class WetwareSession
     /// <summary>The topics of the cluster.</summary>
     public TopicClient Topics => field ?? Keep(ref field, new(() => _source.Current.PubSub));
 
-    /// <summary>The registers of all nodes.</summary>
+    /// <summary>The anchors of all nodes: named slots in a node's memory that hold data or a capability.</summary>
     public AnchorClient Anchors => field ?? Keep(ref field, new(() => _source.Current.Anchor));
 
     /// <summary>Channels between the members and clients of the cluster.</summary>
@@ -83,22 +84,22 @@ public sealed class WetwareSession
     /// <summary>The services in the cluster and their providers.</summary>
     public RegistryClient Services => field ?? Keep(ref field, new(() => _source.Current.Registry));
 
-    /// <summary>The members of the consensus.</summary>
+    /// <summary>The members (Raft voters and learners) of the cluster.</summary>
     public MemberClient Members => field ?? Keep(ref field, new(_source));
 
     /// <summary>What changes would do, without making them.</summary>
     public DryRunClient DryRun => field ?? Keep(ref field, new(_source));
 
-    /// <summary>The placement groups.</summary>
+    /// <summary>The placement groups: shards, each of which is a Raft group with its own queues and keys.</summary>
     public GroupClient Groups => field ?? Keep(ref field, new(_source));
 
-    /// <summary>The cluster level.</summary>
+    /// <summary>Shows and raises the cluster level, the version of the replicated behaviour and data format.</summary>
     public UpgradeClient Upgrade => field ?? Keep(ref field, new(_source));
 
     /// <summary>The global registry of processes.</summary>
     public NameClient Names => field ?? Keep(ref field, new(_source));
 
-    /// <summary>Content by its id.</summary>
+    /// <summary>Blobs: files that are addressed by the hash of their content.</summary>
     public BlobClient Blobs => field ?? Keep(ref field, new(_source));
 
     /// <summary>The replicated state machines of applications.</summary>
@@ -133,7 +134,7 @@ public sealed class WetwareSession
         }
     }
 
-    /// <summary>Runs a query on the node, and shows each record to a function, without an allocation for a record.</summary>
+    /// <summary>Runs a query on the node, and passes each record to a function, without allocating for each record.</summary>
     /// <param name="query">The query.</param>
     /// <param name="visit">
     /// Returns false to end the query. It must not block: a client calls it on the thread that receives the records, and an embedded node
@@ -193,8 +194,8 @@ public sealed class WetwareSession
 
     /// <summary>
     /// Yields the result of a query, and then its changes, until the caller leaves the loop. A slow reader receives the difference to its
-    /// previous state, so it only misses temporary changes. The node keeps one snapshot for it. With a limit, the result is the first
-    /// records at each moment.
+    /// previous state, so it only misses temporary changes. The node keeps one snapshot of the routing table for each reader. With a limit,
+    /// the result is the first records at each moment.
     /// </summary>
     /// <exception cref="WetwareException">The node refused the call or was lost. Thrown after the received records.</exception>
     public async IAsyncEnumerable<ClusterChanges> FollowAsync(
@@ -230,8 +231,9 @@ public sealed class WetwareSession
         where TClient : struct, ICapabilityClient<TClient> => TClient.From(_source.FindExtra(name));
 
     /// <summary>
-    /// Returns the id of the cluster's incarnation, then those from which it was recovered. A cluster that was restored from a backup
-    /// shares none with the original. So an id that is stored beside an address tells whether that belongs to this cluster.
+    /// Returns the id of the cluster's incarnation (one continuous history of its data), then the ids of the incarnations from which it was
+    /// recovered. A cluster that was restored from a backup shares no id with the original. So an id that you store beside an address tells
+    /// whether that address belongs to this cluster.
     /// </summary>
     /// <returns>Empty if the node has not joined a cluster yet, and for a session from an anchor or a token.</returns>
     /// <exception cref="WetwareException">No node answered.</exception>
@@ -270,8 +272,8 @@ public sealed class WetwareSession
         );
 
     /// <summary>
-    /// Opens a copy without the placement groups that do not answer, which its <see cref="RemoteBackup.Warnings"/> name. They are empty after
-    /// a restore.
+    /// Opens a copy without the placement groups that do not answer, which its <see cref="RemoteBackup.Warnings"/> name. Those groups are
+    /// empty after a restore.
     /// </summary>
     /// <exception cref="WetwareException">The node refused the call or was lost, or the first group has no quorum.</exception>
     public Task<RemoteBackup> OpenPartialBackupAsync(CancellationToken cancellationToken = default) =>
@@ -350,7 +352,7 @@ public sealed class WetwareSession
         }
     }
 
-    /// <summary>A client is created at its first use. Of two that are created at once, the first one counts.</summary>
+    /// <summary>Stores a lazily created client in its field. If two threads create one at once, the first that is stored wins.</summary>
     private static T Keep<T>(ref T? kept, T created)
         where T : class => Interlocked.CompareExchange(ref kept, created, null) ?? created;
 }

@@ -1,12 +1,12 @@
 namespace Wetware.Protocol;
 
 /// <summary>
-/// The cluster levels. A level fixes everything that replicas compute and store, so two releases at one level always agree. Each change
-/// to a command, a limit or a file format takes a new level, and applies only once the cluster has reached it.
+/// The cluster levels. A level is a version that fixes everything that replicas compute and store, so two releases at one level always
+/// agree. Each change to a command, a limit or a file format takes a new level, and applies only once the cluster has reached it.
 /// </summary>
 public static class ClusterLevel
 {
-    /// <summary>The level of release 0.1.0, which reports none.</summary>
+    /// <summary>The level of release 0.1.0, which does not report a level.</summary>
     internal const int First = 1;
 
     /// <summary>The level of release 0.2.0: commands do their work in bounded steps, and the data folder has format 4.</summary>
@@ -24,10 +24,15 @@ public static class ClusterLevel
     /// <summary>The commands that manage queues take idempotency keys, and the data folder has format 8.</summary>
     internal const int Sixth = 6;
 
-    /// <summary>Every group records the requests that manage its queues, and the data folder has format 9.</summary>
+    /// <summary>
+    /// Every Raft group stores the idempotency records of the requests that manage its queues, and the data folder has format 9.
+    /// </summary>
     internal const int Seventh = 7;
 
-    /// <summary>Transactions have runs, snapshots share their index, and the data folder has format 10.</summary>
+    /// <summary>
+    /// Transactions pack consecutive messages into one operation, snapshots reuse unchanged parts of the index, and the data folder has
+    /// format 10.
+    /// </summary>
     internal const int Eighth = 8;
 
     /// <summary>

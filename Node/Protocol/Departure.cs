@@ -5,12 +5,12 @@ internal enum Departure : byte
 {
     None = 0,
 
-    /// <summary>It may return with its disk. Spares take its votes.</summary>
+    /// <summary>The node is stopping, and may return with its disk. Spares (learners that stand by) take over its votes.</summary>
     Stopping = 1,
 
-    /// <summary>It will not return. A group without a substitute shrinks.</summary>
+    /// <summary>The node will not return. A Raft group that has no substitute for it shrinks.</summary>
     Leaving = 2,
 
-    /// <summary>No group needs it any more, and it waits for its removal.</summary>
+    /// <summary>No Raft group needs the node any more, and it waits for its removal.</summary>
     Released = 3,
 }

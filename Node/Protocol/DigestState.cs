@@ -6,7 +6,7 @@ public enum DigestState
     /// <summary>No member is known to have another state.</summary>
     Agreed = 0,
 
-    /// <summary>Some members have another state, but a majority of the voters has this one.</summary>
+    /// <summary>Some members have another state, but a majority of the voters has this replica's state.</summary>
     OthersDiffer = 1,
 
     /// <summary>The states differ, and no majority of the voters is known to have one of them.</summary>

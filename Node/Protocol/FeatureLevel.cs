@@ -1,33 +1,33 @@
 namespace Wetware.Protocol;
 
 /// <summary>
-/// The <see cref="ClusterLevel"/> from which each feature applies. Code compares a level only with these, as in
-/// <c>state.Level >= FeatureLevel.Runs</c>. A released row never changes: old logs would replay differently.
+/// The <see cref="ClusterLevel"/> (the version of the replicated behaviour) from which each feature applies. Code compares a level only
+/// with these constants, as in <c>state.Level >= FeatureLevel.Runs</c>. A released value never changes: old logs would replay differently.
 /// </summary>
 internal static class FeatureLevel
 {
-    /// <summary>A group's state and snapshots record its level. Below, both lack the field.</summary>
+    /// <summary>A Raft group's state and snapshots record its level. Below this level, they have no such field.</summary>
     public const int StoredLevel = ClusterLevel.Second;
 
     /// <summary>A command does a bounded amount of due work, such as expiry, and leaves the rest to later commands.</summary>
     public const int BoundedCommands = ClusterLevel.Second;
 
-    /// <summary>A session remembers the reply to a lease without its payloads.</summary>
+    /// <summary>A command session, which keeps replies for retries, stores the reply to a lease without its payloads.</summary>
     public const int BareLeaseReplies = ClusterLevel.Second;
 
     /// <summary>A message whose consumer has died is leased alone, so that the others in its batch lose no attempt.</summary>
     public const int PoisonIsolation = ClusterLevel.Second;
 
-    /// <summary>Commands and snapshots work beside a damaged message or key, which can be discarded.</summary>
+    /// <summary>Commands and snapshots keep working if a message or key is damaged, and the damaged item can be discarded.</summary>
     public const int DamageTolerance = ClusterLevel.Second;
 
     /// <summary>The options of a queue can be changed.</summary>
     public const int QueueUpdates = ClusterLevel.Second;
 
-    /// <summary>A queue remembers its dead letters, and can take them back.</summary>
+    /// <summary>A queue records where and why its dead letters failed, and they can be moved back to it.</summary>
     public const int DeadLetterRecords = ClusterLevel.Second;
 
-    /// <summary>Snapshots have the progress of each host of a crawl's frontier.</summary>
+    /// <summary>Snapshots store a crawl's progress for each web host.</summary>
     public const int LaneProgress = ClusterLevel.Second;
 
     /// <summary>A transaction can require the next offset of a queue.</summary>
@@ -45,25 +45,25 @@ internal static class FeatureLevel
     /// <summary>Crawls have fields, logins, link checks and cookies for whole domains, and record their level.</summary>
     public const int CrawlOptions = ClusterLevel.Second;
 
-    /// <summary>Limits in a policy take further units.</summary>
+    /// <summary>Limits in a policy accept more units.</summary>
     public const int PolicyUnits = ClusterLevel.Second;
 
-    /// <summary>Limits in a policy take spellings such as <c>10 gigabytes</c>.</summary>
+    /// <summary>Limits in a policy accept spellings such as <c>10 gigabytes</c>.</summary>
     public const int PolicySpellings = ClusterLevel.Third;
 
     /// <summary>A policy can grant <c>http</c>.</summary>
     public const int HttpGrants = ClusterLevel.Third;
 
-    /// <summary>Machines validate commands, take versions and idempotency keys, and compare checksums.</summary>
+    /// <summary>State machines validate commands, accept versions and idempotency keys, and compare checksums.</summary>
     public const int MachineChecksums = ClusterLevel.Fourth;
 
-    /// <summary>A machine can be renamed and removed, and a replica's state can be accepted.</summary>
+    /// <summary>A machine can be renamed and removed, and an operator can accept the differences between its replicas.</summary>
     public const int MachineAdministration = ClusterLevel.Fourth;
 
-    /// <summary>The other hosts of a machine keep replicas without votes.</summary>
+    /// <summary>Nodes that register a state machine but are not among its voters keep non-voting replicas.</summary>
     public const int MachineSpares = ClusterLevel.Fourth;
 
-    /// <summary>Crawls wait for hosts that are down, and take accepted statuses, fragment checks and patterns for extraction.</summary>
+    /// <summary>Crawls wait for hosts that are down, and support accepted statuses, fragment checks and patterns for extraction.</summary>
     public const int CrawlOutages = ClusterLevel.Fourth;
 
     /// <summary>A crawl can fetch the assets of a page outside its scope.</summary>
@@ -81,7 +81,9 @@ internal static class FeatureLevel
     /// <summary>A split keeps together the queues whose messages are acked in one transaction.</summary>
     public const int TiedQueues = ClusterLevel.Fifth;
 
-    /// <summary>The state maps its clock to dates, and a long stop gets a grace period.</summary>
+    /// <summary>
+    /// The state maps its replicated clock to calendar dates. What expires during a long stop of the cluster gets a grace period.
+    /// </summary>
     public const int Dates = ClusterLevel.Fifth;
 
     /// <summary>One group can be recovered alone, and its queues count their recoveries.</summary>
@@ -90,31 +92,33 @@ internal static class FeatureLevel
     /// <summary>A waiter for a lock is woken only when its turn can have come.</summary>
     public const int TicketWatches = ClusterLevel.Fifth;
 
-    /// <summary>The commands that manage queues take idempotency keys, with room for the summary of a queue.</summary>
+    /// <summary>The commands that manage queues take idempotency keys, and their records have room for the summary of a queue.</summary>
     public const int IdempotentAdministration = ClusterLevel.Sixth;
 
-    /// <summary>Every group records the requests that manage its queues.</summary>
+    /// <summary>Every group stores the idempotency records of the requests that manage its queues.</summary>
     public const int IdempotencyInAllGroups = ClusterLevel.Seventh;
 
     /// <summary>A machine's command has the same idempotency key over HTTP and from C#.</summary>
     public const int IdempotencyAliases = ClusterLevel.Seventh;
 
-    /// <summary>Consecutive messages of a queue are one operation, and new messages get a CRC-32C as their hash.</summary>
+    /// <summary>
+    /// Consecutive messages of a queue are encoded as one operation (a "run"), and new messages get a CRC-32C as their hash.
+    /// </summary>
     public const int Runs = ClusterLevel.Eighth;
 
     /// <summary>Snapshots refer to payloads in the log, and to unchanged parts of the index.</summary>
     public const int SharedSnapshotParts = ClusterLevel.Eighth;
 
-    /// <summary>A machine's invalid timer, message or reply fails only its command.</summary>
+    /// <summary>If a state machine sets an invalid timer, or produces an invalid message or reply, only that command fails.</summary>
     public const int RejectedEffects = ClusterLevel.Eighth;
 
-    /// <summary>Leaders pause together, so that a backup of several groups is one moment.</summary>
+    /// <summary>Leaders pause together, so that a backup of several groups shows one consistent moment.</summary>
     public const int BackupCuts = ClusterLevel.Eighth;
 
     /// <summary>A member can be marked as drained.</summary>
     public const int Drains = ClusterLevel.Eighth;
 
-    /// <summary>Leaders publish on schedules.</summary>
+    /// <summary>Leaders publish recurring messages on schedules.</summary>
     public const int RecurringPublishes = ClusterLevel.Eighth;
 
     /// <summary>The fields of a crawl take JSONPath and regular expressions, and extraction can favour precision or recall.</summary>

@@ -25,7 +25,7 @@ public sealed record GroupStatus
     /// <summary>The highest index that the state machine has applied.</summary>
     public LogIndex Applied { get; init; }
 
-    /// <summary>The digest of the state machine at <see cref="Applied"/>.</summary>
+    /// <summary>The digest (a hash of the state) of the state machine at <see cref="Applied"/>.</summary>
     public ulong Digest { get; init; }
 
     /// <summary>The voting members.</summary>
@@ -41,7 +41,7 @@ public sealed record GroupStatus
 
     /// <summary>
     /// The last index of the acknowledged entries that this node has lost, because its data folder is an older copy or damaged; zero if it
-    /// has them all. Until its peers have sent them again, it does not vote or count.
+    /// has them all. Until its peers have sent them again, it does not vote or count towards a majority.
     /// </summary>
     public LogIndex RepairsUpTo { get; init; }
 
@@ -51,40 +51,46 @@ public sealed record GroupStatus
     /// <summary>Whether this node leads.</summary>
     public bool IsLeader { get; init; }
 
-    /// <summary>The <see cref="ClusterLevel"/> of the state.</summary>
+    /// <summary>The <see cref="ClusterLevel"/> (the version of the replicated behaviour and data format) of the state.</summary>
     public int Level { get; init; } = ClusterLevel.First;
 
     /// <summary>How the state compares with those of the other members. <see cref="Note"/> says what differs.</summary>
     public DigestState DigestState { get; init; }
 
     /// <summary>
-    /// The conditions of this group, in an answer of <c>StatusAsync</c>. The first group also has those of the node, and of groups that
-    /// are not listed. Nodes up to release 0.3.3 report none.
+    /// The health conditions of this group, in an answer of <c>StatusAsync</c>. Group 1 also carries the conditions of the node, and of
+    /// groups that are not listed. Nodes up to release 0.3.3 report none.
     /// </summary>
     public ImmutableArray<HealthCondition> Conditions { get; init; } = [];
 
-    /// <summary>Whether the node is of a release without conditions and handovers.</summary>
+    /// <summary>
+    /// Whether the node runs an old release that reports no health conditions, and does not hand over its votes when it stops.
+    /// </summary>
     internal bool IsLegacy { get; init; }
 
-    /// <summary>Whether the former voters still count too.</summary>
+    /// <summary>
+    /// Whether the group is in joint consensus: during a change of members, a majority of the former voters is needed too.
+    /// </summary>
     internal bool IsJoint { get; init; }
 
-    /// <summary>Whether this node has no vote, and its leader plans one for it. Only the node itself knows.</summary>
+    /// <summary>Whether this node has no vote, and its leader plans one for it. It is set only in a node's own status.</summary>
     internal bool AwaitsVote { get; init; }
 
-    /// <summary>Whether the node is stopping. Only surveys have it.</summary>
+    /// <summary>Whether the node is stopping. It is set only in the statuses that members collect from each other.</summary>
     internal Departure Departure { get; init; }
 
-    /// <summary>Whether the node leaves for good when it stops. Only surveys have it.</summary>
+    /// <summary>
+    /// Whether the node leaves for good when it stops. It is set only in the statuses that members collect from each other.
+    /// </summary>
     internal bool LeavesOnStop { get; init; }
 
-    /// <summary>The build of the node. Only the first group of another node has it.</summary>
+    /// <summary>The build of the node. It is set only for group 1, in the status of another node.</summary>
     internal Release? Release { get; init; }
 
-    /// <summary>The size of the state. Only surveys have it.</summary>
+    /// <summary>The size of the state in bytes. It is set only in the statuses that members collect from each other.</summary>
     internal long Bytes { get; init; }
 
-    /// <summary>The room on the node's disk. Only surveys have it.</summary>
+    /// <summary>The free bytes on the node's disk. It is set only in the statuses that members collect from each other.</summary>
     internal long FreeBytes { get; init; } = long.MaxValue;
 
     internal bool HasMember(NodeId node) => Voters.Contains(node) || Learners.Contains(node);

@@ -6,8 +6,8 @@ using Wetware.Core;
 namespace Wetware.Protocol;
 
 /// <summary>
-/// What an idempotency key is, through every entry and for every service. The command that carries a key stores its own result, in the
-/// state that it changes.
+/// The rules for idempotency keys, which are the same in every API and for every service. The command that carries a key stores its own
+/// result, in the state that it changes.
 /// </summary>
 internal static class IdempotencyRules
 {
@@ -16,7 +16,7 @@ internal static class IdempotencyRules
     /// <summary>How long a key is remembered. After it, the same request takes effect again.</summary>
     public static TimeSpan DefaultLifetime => TimeSpan.FromHours(1);
 
-    /// <summary>What the cluster stores of a caller's key.</summary>
+    /// <summary>The hash of a caller's key, which is all that the cluster stores of it.</summary>
     /// <exception cref="WetwareException">The key is empty or too long.</exception>
     public static UInt128 HashOf(string key)
     {
@@ -31,6 +31,8 @@ internal static class IdempotencyRules
         return BinaryPrimitives.ReadUInt128LittleEndian(hash);
     }
 
-    /// <summary>The hash of a key that only one account uses, in a table that all accounts share.</summary>
+    /// <summary>
+    /// Combines a key's hash with an account, so that the keys of different accounts do not collide in a table that they share.
+    /// </summary>
     public static UInt128 OfAccount(PeerId account, UInt128 hash) => HashOf($"{account} {hash}");
 }

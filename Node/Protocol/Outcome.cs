@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Protocol;
 
-/// <summary>The outcome of a proposal.</summary>
+/// <summary>The outcome of proposing a command to the Raft log.</summary>
 /// <param name="Kind">The kind of outcome.</param>
 /// <param name="Index">The index of the committed entry; otherwise zero.</param>
 /// <param name="Reply">The reply of the state machine if the entry is committed; otherwise empty. The receiver owns it.</param>

@@ -3,10 +3,13 @@ using TextReader = Wetware.Capnp.TextReader;
 
 namespace Wetware.Protocol;
 
-/// <summary>Names and paths from a peer. Their size is checked before they become strings, which are charged to no connection.</summary>
+/// <summary>
+/// Names and paths from a peer. Their size is checked before they become strings, because strings do not count against the memory quota of
+/// any connection.
+/// </summary>
 internal static class PeerText
 {
-    /// <summary>The longest text, in bytes. Services have lower limits of their own, and explain them.</summary>
+    /// <summary>The longest text, in bytes. Each service has its own lower limit, with a more specific error.</summary>
     private const int TextBytesMax = 128 << 10;
 
     /// <exception cref="WetwareException">The text is too long.</exception>

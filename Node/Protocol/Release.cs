@@ -2,7 +2,9 @@ using Wetware.Core;
 
 namespace Wetware.Protocol;
 
-/// <summary>The build that a node or client runs, and the range of cluster levels that it supports.</summary>
+/// <summary>
+/// The build that a node or client runs, and the range of cluster levels (versions of the replicated behaviour) that it supports.
+/// </summary>
 /// <param name="Version">The version, such as <c>0.2.0</c>.</param>
 /// <param name="Commit">The commit from which it was built; empty if that is unknown.</param>
 /// <param name="LevelMin">The lowest <see cref="ClusterLevel"/> at which it can run.</param>
@@ -15,10 +17,13 @@ public sealed record Release(string Version, string Commit, int LevelMin, int Le
     /// <summary>The build of this library.</summary>
     public static Release Current { get; } = new(WetwareTelemetry.Version, WetwareTelemetry.Commit, ClusterLevel.Min, ClusterLevel.Max);
 
-    /// <summary>The release that reports none.</summary>
+    /// <summary>Release 0.1.0, which does not report its version.</summary>
     internal static Release First { get; } = new("0.1.0", "", ClusterLevel.First, ClusterLevel.First);
 
-    /// <summary>Why the release before that one is refused. Its sessions have another layout, so its calls would be misread.</summary>
+    /// <summary>
+    /// The error text for a peer that was built from commit 11057b5, before release 0.1.0. Its sessions have another layout, so its calls
+    /// would be misread.
+    /// </summary>
     internal string RefusalOfCommit11057b5 =>
         $"Wetware {this} cannot talk to commit 11057b5; upgrade that side, see docs/operate/upgrade.md";
 

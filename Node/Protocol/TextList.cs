@@ -7,7 +7,9 @@ namespace Wetware.Protocol;
 /// <summary>Lists of texts on the wire.</summary>
 internal static class TextList
 {
-    /// <summary>The largest list, in bytes. Its pointers can all lead to one long text, so a short message can exceed this.</summary>
+    /// <summary>
+    /// The largest list, in bytes. All entries of a list can point to the same long text, so even a short message can exceed this.
+    /// </summary>
     private const int ListBytesMax = 4 << 20;
 
     /// <summary>What a string takes besides its characters, in bytes.</summary>

@@ -2,7 +2,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>The condition of a hosted consumer. Safe for concurrent use.</summary>
+/// <summary>The health condition of a hosted consumer. Safe for concurrent use.</summary>
 internal sealed class ConsumerHealth(string queue, ApplicationConditions application)
 {
     private volatile HealthCondition? _handler;
@@ -25,7 +25,7 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
 
     public void OnHandlerCreated()
     {
-        // Write only once: all handlers share the field, so each write would take its cache line from the others.
+        // Write only once: all handlers read this field, and each write would invalidate their cache line.
         if (!_hasCreatedHandler)
         {
             _hasCreatedHandler = true;
@@ -41,7 +41,7 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
     public void OnHandlerRecovered() => _handler = null;
 
     /// <param name="reason">Why it cannot consume.</param>
-    /// <param name="isAwaited">Whether it was told to wait for a queue that it has not found yet.</param>
+    /// <param name="isAwaited">Whether the consumer is configured to wait for its queue, and has not found the queue yet.</param>
     public void OnFailed(string reason, bool isAwaited)
     {
         var hasNeverWorked = _pool?.HasLeased != true && _consumption?.StopsRollout == true;

@@ -2,7 +2,7 @@ namespace Wetware.Client.Hosting;
 
 /// <summary>What a <see cref="HostedConsumer"/> runs.</summary>
 /// <param name="Queue">The name of its queue.</param>
-/// <param name="Options">How.</param>
+/// <param name="Options">How the queue is opened and processed.</param>
 /// <param name="Handler">The service that handles the messages.</param>
 /// <param name="Handle">Gives a message to an instance of that service.</param>
 internal sealed record ConsumerPlan(

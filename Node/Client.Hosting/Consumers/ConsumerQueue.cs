@@ -6,12 +6,12 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client.Hosting;
 
 /// <summary>
-/// Opens the queue of a hosted consumer. <see cref="QueueConsumerOptions.CreateWith"/> changes no existing queue, so it is a condition if
-/// that lacks an option.
+/// Opens the queue of a hosted consumer. <see cref="QueueConsumerOptions.CreateWith"/> changes no existing queue, so a health condition is
+/// reported if the existing queue is missing one of these options.
 /// </summary>
 internal sealed partial class ConsumerQueue(string name, QueueOptions? createWith, WetwareSession session, ILogger logger)
 {
-    /// <summary>The time between two looks at a queue that lacks an option.</summary>
+    /// <summary>The time between two checks of a queue that is missing an option.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
 
     private volatile HealthCondition? _condition;
@@ -21,7 +21,7 @@ internal sealed partial class ConsumerQueue(string name, QueueOptions? createWit
 
     public bool HasOpened { get; private set; }
 
-    /// <summary>Creates the queue only at first. One that an operator has deleted stays deleted.</summary>
+    /// <summary>Opens the queue. It is created only on the first opening, so a queue that an operator has deleted stays deleted.</summary>
     /// <exception cref="WetwareException">There is no such queue, or the cluster has refused or not answered.</exception>
     public async Task<PartitionedQueue> OpenAsync(CancellationToken stop)
     {
@@ -42,7 +42,9 @@ internal sealed partial class ConsumerQueue(string name, QueueOptions? createWit
         return queue;
     }
 
-    /// <summary>Ends the condition when the queue has got the options. Runs until the stop, and does not throw.</summary>
+    /// <summary>
+    /// Clears the health condition once the queue has the options. Runs until the token is cancelled, and does not throw.
+    /// </summary>
     public async Task WatchAsync(CancellationToken stop)
     {
         while (createWith.GetValueOrDefault() != default && !stop.IsCancellationRequested)
@@ -57,7 +59,7 @@ internal sealed partial class ConsumerQueue(string name, QueueOptions? createWit
             }
             catch (Exception failure) when (failure is WetwareException or ObjectDisposedException or OperationCanceledException)
             {
-                // The consumer itself reports what keeps it from its queue.
+                // Ignored here: the consumer itself reports why it cannot reach its queue.
             }
         }
     }
@@ -81,7 +83,10 @@ internal sealed partial class ConsumerQueue(string name, QueueOptions? createWit
         }
     }
 
-    /// <summary>Another value of an option is no condition, because an operator may have chosen it.</summary>
+    /// <summary>
+    /// Sets the health condition if the queue is missing an option. A different value of an option is not reported, because an operator may
+    /// have chosen it.
+    /// </summary>
     private void Compare(PartitionedQueue queue)
     {
         var (wanted, actual) = (createWith.GetValueOrDefault(), queue.Partitions[0].Options);

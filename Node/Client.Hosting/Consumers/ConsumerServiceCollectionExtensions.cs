@@ -15,7 +15,7 @@ public static class ConsumerServiceCollectionExtensions
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="queue">The name of the queue.</param>
-    /// <param name="options">How; the defaults if null.</param>
+    /// <param name="options">How the queue is opened and processed; the defaults if null.</param>
     /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
     public static IServiceCollection AddQueueConsumer<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler
@@ -34,7 +34,7 @@ public static class ConsumerServiceCollectionExtensions
     /// <param name="services">The host's services.</param>
     /// <param name="queue">The name of the queue.</param>
     /// <param name="serializer">Reads the values.</param>
-    /// <param name="options">How; the defaults if null.</param>
+    /// <param name="options">How the queue is opened and processed; the defaults if null.</param>
     /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
     public static IServiceCollection AddQueueConsumer<
         T,

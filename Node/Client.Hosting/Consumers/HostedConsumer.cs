@@ -8,7 +8,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Client.Hosting;
 
 /// <summary>
-/// Processes a queue while the host runs. A missing queue or right, or a handler that cannot be created, is a condition, and is tried again.
+/// Processes a queue while the host runs. A missing queue or right, or a handler that cannot be created, is reported as a health condition,
+/// and is tried again.
 /// </summary>
 internal sealed partial class HostedConsumer : BackgroundService
 {
@@ -21,7 +22,9 @@ internal sealed partial class HostedConsumer : BackgroundService
     private readonly ConsumerHealth _health;
     private object? _shared;
 
-    /// <exception cref="InvalidOperationException">The host has no session, or the handler needs a service that it lacks.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The host has no session, or the handler needs a service that is not registered.
+    /// </exception>
     public HostedConsumer(ConsumerPlan plan, IServiceProvider services)
     {
         _plan = plan;
@@ -188,7 +191,7 @@ internal sealed partial class HostedConsumer : BackgroundService
             }
             catch (Exception failure)
             {
-                // That is not the fault of the message, so it loses no attempt, and other copies get it.
+                // That is not the fault of the message, so it loses no attempt, and other instances of the application get it.
                 _health.OnHandlerFailed(failure);
                 await run.CancelAsync().ConfigureAwait(false);
                 await message.Lease.ReleaseAsync().ConfigureAwait(false);

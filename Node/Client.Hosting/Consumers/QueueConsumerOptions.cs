@@ -13,7 +13,8 @@ public sealed record QueueConsumerOptions
 
     /// <summary>
     /// The options with which the queue is created, if it does not exist when the consumer starts; null to wait for it. An existing queue
-    /// is used as it is, with its partitions; if it lacks one of these options, that is a condition. Producers need not repeat them.
+    /// is used as it is, with its partitions; if it is missing one of these options, a health condition reports that. Producers need not
+    /// repeat the options.
     /// </summary>
     public QueueOptions? CreateWith { get; init; } = QueueOptions.Default;
 }

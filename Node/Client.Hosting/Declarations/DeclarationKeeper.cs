@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Client.Hosting;
 
 /// <summary>
-/// Records this copy's declaration in a <see cref="DeclarationRecord"/>, and applies it while it is the one in force. Not safe for
-/// concurrent use.
+/// Records the declaration of this copy (a running instance of the application) in a <see cref="DeclarationRecord"/>, and applies the
+/// declaration while it is the one in force. Not safe for concurrent use.
 /// </summary>
 /// <param name="key">The key of the record.</param>
 /// <param name="subject">What is declared, for people.</param>
@@ -20,24 +20,31 @@ internal sealed partial class DeclarationKeeper(
     ILogger logger
 )
 {
-    /// <summary>How long the copies of a later build have to answer a claim. They look several times in it.</summary>
+    /// <summary>
+    /// A copy of an earlier build claims the record to take over, as after a rollback. Copies of the later build have this long to reject
+    /// the claim. They check several times within it.
+    /// </summary>
     private static readonly TimeSpan s_claimWinsAfter = TimeSpan.FromMinutes(1);
 
     /// <summary>The revision of the record with the open claim, and when this copy first saw it.</summary>
     private (ulong Revision, long SeenAt)? _claim;
 
-    /// <summary>The settings that this copy has written, perhaps after a later build has written its own.</summary>
+    /// <summary>The names of the settings that this copy has applied. They may have overwritten those of a later build.</summary>
     private string[] _written = [];
     private bool _hasYielded;
 
-    /// <summary>Set after this copy has created the subject, which then has its settings, whatever the record says.</summary>
+    /// <summary>
+    /// Set after this copy has created the queue or recurring publish, which then has this copy's settings, whatever the record says.
+    /// </summary>
     public bool HasCreated { get; set; }
 
     /// <param name="queue">Identifies the queue.</param>
-    /// <param name="check">Throws if the settings with some names cannot work, so that they do not replace those of the running build.</param>
-    /// <param name="apply">Gives the subject the settings with some names.</param>
+    /// <param name="check">
+    /// Throws if the settings with the given names cannot work, so that they do not replace those of the running build.
+    /// </param>
+    /// <param name="apply">Applies the settings with the given names to the queue or recurring publish.</param>
     /// <param name="stop">Cancels the calls.</param>
-    /// <returns>Whether it has applied any.</returns>
+    /// <returns>Whether any settings were applied.</returns>
     /// <exception cref="WetwareException">Another copy has changed the record meanwhile (a conflict), or the cluster has refused.</exception>
     public async Task<bool> ReconcileAsync(string queue, Func<string[], Task> check, Func<string[], Task> apply, CancellationToken stop)
     {

@@ -6,13 +6,14 @@ namespace Wetware.Client.Hosting;
 
 /// <summary>Which declaration of a queue or a recurring publish is in force. It is stored as JSON, in a key.</summary>
 /// <remarks>
-/// Build A declares 5 attempts, and build B 2. The first copy of B is new to the record, so it takes over. A copy of A that restarts
-/// during the rollout finds itself among the former ones, and must not set 5 again. But after a rollback it must. So it marks the record as
-/// claimed, and each copy of B removes that mark. If the mark stays for a minute, no copy of B runs, and A takes over.
+/// Build A declares 5 attempts, and build B 2. The first running copy of B has a declaration that the record does not know, so it takes
+/// over. A copy of A that restarts during the rollout finds its declaration among the former ones, and must not set 5 again. But after a
+/// rollback it must. So it marks the record as claimed, and each copy of B removes that mark. If the mark stays for a minute, no copy of B
+/// runs, and A takes over.
 /// </remarks>
 /// <param name="Queue">Identifies the queue. One that is created again has none of the declared options.</param>
-/// <param name="Current">The options that hold; null before the first declaration.</param>
-/// <param name="Former">Those that held before, the latest first.</param>
+/// <param name="Current">The options that are in force; null before the first declaration.</param>
+/// <param name="Former">The options that were in force before, the latest first.</param>
 /// <param name="Pending">The names of the options that the queue may not have yet. The others keep what an operator has set.</param>
 /// <param name="IsClaimed">Whether a copy with a former declaration waits to take over.</param>
 internal sealed partial record DeclarationRecord(

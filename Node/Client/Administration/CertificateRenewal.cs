@@ -11,26 +11,35 @@ namespace Wetware.Client;
 /// Hands renewed certificates to a cluster while it serves. Each node gets all of them over a connection of its own, so that this also
 /// works when the nodes already refuse each other. The cluster replicates them for the nodes that do not answer.
 /// </summary>
-/// <param name="client">Logged in as the authority; see <see cref="LogInAs"/>.</param>
+/// <param name="client">A client that is logged in with the key of the cluster's certificate authority; see <see cref="LogInAs"/>.</param>
 /// <param name="timeout">The longest wait for a leader, and for each answer.</param>
 internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
 {
-    /// <summary>The nodes that are asked at the same time.</summary>
+    /// <summary>The maximum number of nodes that are contacted at the same time.</summary>
     private const int ConnectionsMax = 16;
 
-    /// <summary>The certificate of the login is useless without the authority's key, so it can outlast any error of a clock.</summary>
+    /// <summary>
+    /// How long the certificate for the login is valid. It is useless without the authority's key, so it can safely be long enough to cover
+    /// any clock error.
+    /// </summary>
     private static readonly TimeSpan s_loginValidity = TimeSpan.FromDays(3_650);
 
-    /// <summary>How long a node that refuses the connection is asked again. It learns of a rotation within a second.</summary>
+    /// <summary>
+    /// How long to keep retrying a node that refuses the connection. A node learns within a second that the authority's key was rotated.
+    /// </summary>
     private static readonly TimeSpan s_refusalMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// The first node, with the address at which this client reached it. The operator's host may not reach its member addresses.
+    /// The node that the client is connected to (the "first node"), with the address that the client used. The operator's host may be
+    /// unable to reach the addresses that this node advertises to members.
     /// </summary>
     private readonly (Multiaddr Address, PeerId Peer) _entry = (client.Address, client.Session.Peer);
 
-    /// <summary>Options with which the authority logs in as an operator. The certificates of all operators may have expired.</summary>
+    /// <summary>
+    /// Returns options with which the certificate authority logs in as an operator. This works even if the certificates of all operators
+    /// have expired.
+    /// </summary>
     /// <param name="authority">The key, which gets a certificate for itself.</param>
     /// <param name="options">The other options.</param>
     public static WetwareClientOptions LogInAs(PeerKey authority, WetwareClientOptions options)
@@ -46,7 +55,9 @@ internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
         return options with { IdentityFile = null, Key = authority };
     }
 
-    /// <summary>The nodes, and the clients that have been seen. A bad node can list any peer, so the caller must check them.</summary>
+    /// <summary>
+    /// Lists the nodes, and the clients that the cluster has seen. A malicious node can list any peer, so the caller must check the list.
+    /// </summary>
     /// <exception cref="WetwareException">The node does not answer, or its release cannot renew.</exception>
     public Task<List<CertificateHolder>> ListAsync(CancellationToken cancellationToken) =>
         AskAsync(
@@ -141,7 +152,7 @@ internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
     private MembershipCertificate? Open(ReadOnlySpan<byte> bytes, PeerId peer) =>
         MembershipCertificate.TryRead(bytes, client.Dialer.Namespace, out var certificate) && certificate.Peer == peer ? certificate : null;
 
-    /// <summary>Tries the addresses of a node, and then the first node as a relay.</summary>
+    /// <summary>Delivers the certificates to one node. Tries the node's own addresses, and then the first node as a relay.</summary>
     private async Task<Receipt> VisitAsync(CertificateHolder node, IReadOnlyList<MembershipCertificate> renewals, CancellationToken stop)
     {
         // A Unix path extends to the end of an address, so nothing can follow it.

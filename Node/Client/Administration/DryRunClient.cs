@@ -22,7 +22,10 @@ public sealed class DryRunClient
         AskAsync(change => change.SetPolicy(text), cancellationToken);
 
     /// <summary>Assesses <see cref="MemberClient.RevokeAsync"/>: what still depends on a key that is revoked or replaced.</summary>
-    /// <param name="statement">A revocation or a succession, signed by the authority. The node does not store it.</param>
+    /// <param name="statement">
+    /// A statement signed by the certificate authority: a revocation, or a succession, which replaces the authority's key. The node does
+    /// not store it.
+    /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<Assessment> RevokeAsync(ReadOnlyMemory<byte> statement, CancellationToken cancellationToken = default) =>
         AskAsync(change => change.SetStatement(statement.Span), cancellationToken);
@@ -48,7 +51,7 @@ public sealed class DryRunClient
 
     /// <summary>Assesses <see cref="KeyClient.DeleteAsync"/>. It needs the right to read the key.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="group">Its placement group; by default the first.</param>
+    /// <param name="group">The placement group (shard) that has the key; by default group 1.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<Assessment> DeleteKeyAsync(string key, GroupId group = default, CancellationToken cancellationToken = default) =>
         await new KeyClient(new QueueClient(_source).Commands, group).GetAsync(key, cancellationToken).ConfigureAwait(false) is { } found
@@ -162,7 +165,7 @@ public sealed class DryRunClient
     public Task<Assessment> DropGroupAsync(GroupId group, CancellationToken cancellationToken = default) =>
         ContinueGroupAsync(group, drops: true, cancellationToken);
 
-    /// <summary>The purge of a queue whose partitions have these counts.</summary>
+    /// <summary>Assesses the purge of a queue whose partitions have these message counts.</summary>
     internal static Assessment OfPurge(string name, IReadOnlyList<QueueStats> counts)
     {
         var messages = counts.Sum(static one => (long)(one.Open + one.Dead));
@@ -215,7 +218,7 @@ public sealed class DryRunClient
                 : []
         );
 
-    /// <summary>The loss of an item that the caller has named is what the call is for.</summary>
+    /// <summary>Reports the loss of an item that the caller asked to delete. That loss is intended, so its severity is only Info.</summary>
     private static Effect Loss(string subject, string message) => new(EffectKind.DataLost, ConditionSeverity.Info, subject, message);
 
     private static async Task<Effect[]> OfMessageAsync(MessageQueue queue, ulong offset, CancellationToken stop)
@@ -251,7 +254,7 @@ public sealed class DryRunClient
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unsupported)
         {
-            // The node's release has none.
+            // The node's release does not support recurring publishes.
             return [];
         }
     }

@@ -7,8 +7,9 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Shows, adds, splits and moves placement groups, through any node. The cluster completes a change even if its
-/// caller stops waiting. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call.
+/// Shows, adds, splits and moves placement groups, through any node. A placement group is a shard: a Raft group with its own queues and
+/// keys. The cluster completes a change even if its caller stops waiting. Safe for concurrent use. Every method throws
+/// <see cref="WetwareException"/> if the node refuses the call.
 /// </summary>
 public sealed class GroupClient
 {
@@ -36,9 +37,9 @@ public sealed class GroupClient
         );
 
     /// <summary>
-    /// Adds empty groups until the cluster has a number of them, and waits for them. Existing queues stay where they are.
+    /// Adds empty groups until the cluster has <paramref name="count"/> groups, and waits for them. Existing queues stay where they are.
     /// </summary>
-    /// <param name="count">The number of groups, with the first one.</param>
+    /// <param name="count">The total number of groups, including group 1.</param>
     /// <param name="replicas">The voters of each new group: 3 or 5. It has fewer while the cluster has fewer nodes.</param>
     /// <param name="timeout">The longest wait for the next group.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -63,7 +64,7 @@ public sealed class GroupClient
     /// </summary>
     /// <param name="group">The group.</param>
     /// <param name="options">Which queues move.</param>
-    /// <param name="timeout">The longest wait for the next percent.</param>
+    /// <param name="timeout">The longest time to wait for the copy to advance by one percent.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The new group, and its queues.</returns>
     public async Task<(GroupId Group, IReadOnlyList<string> Queues)> SplitAsync(
@@ -74,7 +75,7 @@ public sealed class GroupClient
     )
     {
         ArgumentNullException.ThrowIfNull(options);
-        // With its number in the order, a repeated call cannot split twice.
+        // The request names the number of the new group, so a repeated call cannot split twice.
         var into = new GroupId((ulong)(await ListAsync(cancellationToken).ConfigureAwait(false)).Count + 1);
         var (queues, isFilled) = (await AskAsync(OrderAsync, cancellationToken).ConfigureAwait(false), options.IsDryRun);
         await WaitAsync(one => one.Id == into && !options.IsDryRun ? Left(one) : 0, timeout, cancellationToken).ConfigureAwait(false);
@@ -122,7 +123,9 @@ public sealed class GroupClient
 
     /// <summary>Moves a group with its data to other members while it serves its clients, and keeps it there.</summary>
     /// <param name="group">Any group except the first one.</param>
-    /// <param name="members">3 or 5 running members. The first one is to lead. With none, the cluster places the group again.</param>
+    /// <param name="members">
+    /// 3 or 5 running members. The first one is to become the leader. With an empty list, the cluster chooses the members again.
+    /// </param>
     /// <param name="timeout">The longest time to wait.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task MoveAsync(
@@ -160,13 +163,14 @@ public sealed class GroupClient
     }
 
     /// <summary>
-    /// Continues a group that has lost its majority for good, from its best remaining replica, while the other groups serve. Writes that this
-    /// replica never received are lost, and their offsets are given out again. The lost members must be stopped. Needs cluster level 5.
+    /// Continues a group that has lost its majority for good, from its best remaining replica, while the other groups serve. Writes that
+    /// this replica never received are lost, and their offsets are given out again. The lost members must be stopped. Needs cluster level 5
+    /// (the version of the replicated behaviour).
     /// </summary>
     /// <param name="group">Any group except the first one.</param>
     /// <param name="timeout">The longest time to wait.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The member that has continued it.</returns>
+    /// <returns>The member from whose replica the group continues.</returns>
     public Task<NodeId> RecoverAsync(GroupId group, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         ContinueAsync(group, drops: false, isDry: false, timeout, cancellationToken);
 

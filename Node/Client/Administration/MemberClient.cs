@@ -10,13 +10,13 @@ using Verdict = Wetware.Protocol.Members.Verdict;
 namespace Wetware.Client;
 
 /// <summary>
-/// Shows and changes the members of the consensus, through any node. A change with a critical <see cref="Effect"/> is refused as a
-/// <see cref="FailureReason.Conflict"/>; <see cref="DryRunClient"/> shows the effects. Repeating a completed change has no effect. Safe for
-/// concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call or is lost.
+/// Shows and changes the members (Raft voters and learners) of the cluster, through any node. A change with a critical <see cref="Effect"/>
+/// is refused as a <see cref="FailureReason.Conflict"/>; <see cref="DryRunClient"/> shows the effects. Repeating a completed change has no
+/// effect. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call or is lost.
 /// </summary>
 public sealed class MemberClient
 {
-    /// <summary>The group with the queues.</summary>
+    /// <summary>Group 1: the Raft group of which every member has a replica.</summary>
     private static readonly GroupId s_group = new(1);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
@@ -32,8 +32,8 @@ public sealed class MemberClient
     }
 
     /// <summary>
-    /// The same members, for a policy, a revocation or a removal that is meant to open the cluster, end a majority, or give up the last
-    /// copy of something. A removal that would leave no running majority is still refused.
+    /// Returns a client that confirms critical effects. Use it for a policy, a revocation or a removal that is meant to open the cluster to
+    /// everyone, end a majority, or give up the last copy of some data. A removal that would leave no running majority is still refused.
     /// </summary>
     public MemberClient Forced => new(_source, isForced: true);
 
@@ -50,7 +50,7 @@ public sealed class MemberClient
 
     /// <summary>
     /// Asks whether a member can be stopped gracefully now: every group keeps a majority that has caught up, and every state machine a
-    /// working replica. Spares that would take its votes count.
+    /// working replica. Spares (learners that would take over the member's votes) count towards the majority.
     /// </summary>
     /// <param name="member">The member.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -84,7 +84,7 @@ public sealed class MemberClient
 
     /// <summary>
     /// Moves the votes, replicas, detached programs and blobs of a member to others, and gives it no new ones until <see cref="AddAsync"/>.
-    /// It keeps serving clients. Needs cluster level 8.
+    /// It keeps serving clients. Needs cluster level 8 (the version of the replicated behaviour).
     /// </summary>
     /// <param name="member">The member.</param>
     /// <param name="timeout">The longest time to wait. After it, repeat the call.</param>
@@ -116,7 +116,10 @@ public sealed class MemberClient
             cancellationToken
         );
 
-    /// <summary>Returns what clients can do on the node, in TOML, and the source of this policy. Both are empty if there is none.</summary>
+    /// <summary>
+    /// Returns the access policy that the node applies to clients, in TOML, and where this policy comes from. Both are empty if there is no
+    /// policy.
+    /// </summary>
     public Task<(string Text, string Source)> GetPolicyAsync(CancellationToken cancellationToken = default) =>
         AskAsync(
             async members =>
@@ -172,7 +175,9 @@ public sealed class MemberClient
     public Task TransferAsync(NodeId member, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         OrderAsync(new MemberOrder(s_group, MemberOrderKind.Transfer, member), timeout, cancellationToken);
 
-    /// <summary>The health of the queried node, which is the first, and of all members. It needs no leader, and takes up to five seconds.</summary>
+    /// <summary>
+    /// The health of the queried node and of all members, with the queried node first. It needs no leader, and takes up to five seconds.
+    /// </summary>
     internal Task<List<MemberHealth>> HealthAsync(CancellationToken cancellationToken) =>
         AskAsync(
             async members =>
@@ -189,7 +194,10 @@ public sealed class MemberClient
             cancellationToken
         );
 
-    /// <returns>False if the change is not forced, or the node's release lacks the call. It then needs no confirmation.</returns>
+    /// <returns>
+    /// False if nothing was changed, because this client is not forced or the node's release has no Force call. The caller then makes the
+    /// ordinary call.
+    /// </returns>
     private async Task<bool> TryForceAsync(MemberAdmin.Client members, Action<AdminChange.Builder> write, CancellationToken stop)
     {
         if (!_isForced)

@@ -17,10 +17,10 @@ internal sealed record MemberHealth(NodeId Node)
     /// <summary>Whether it votes, as far as the queried node knows.</summary>
     public bool IsVoter { get; init; }
 
-    /// <summary>Whether it leads the first group.</summary>
+    /// <summary>Whether it is the leader of group 1, the Raft group that includes all members.</summary>
     public bool IsLeader { get; init; }
 
-    /// <summary>The room on its disk; null if that is unknown.</summary>
+    /// <summary>The free bytes on its disk; null if that is unknown.</summary>
     public long? FreeBytes { get; init; }
 
     /// <summary>When its certificate expires; null if it has none.</summary>

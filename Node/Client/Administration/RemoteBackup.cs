@@ -17,15 +17,15 @@ public sealed class RemoteBackup : IDisposable
     /// <summary>A hash of the content. Use it to continue an interrupted backup on the same node.</summary>
     public ulong Id { get; }
 
-    /// <summary>The log index of the first group.</summary>
+    /// <summary>The Raft log index of group 1 (the shard that every member replicates) in this copy.</summary>
     public ulong Index { get; }
 
-    /// <summary>How many bytes there are.</summary>
+    /// <summary>The size of the copy in bytes.</summary>
     public long Bytes { get; }
 
     /// <summary>
-    /// What the copy lacks, one line each: messages and values that the node knows to be damaged, and pinned blobs that no node has
-    /// provided, or all of them at cluster level 1.
+    /// What is missing from the copy, one line each: messages and values that the node knows to be damaged, and pinned blobs that no node
+    /// has provided. At cluster level 1 (the oldest data format), all pinned blobs are missing.
     /// </summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
@@ -42,7 +42,10 @@ public sealed class RemoteBackup : IDisposable
             cancellationToken
         );
 
-    /// <summary>Tells the node that the copy is safe. Otherwise, it keeps the disk space for ten minutes after the last read.</summary>
+    /// <summary>
+    /// Tells the node that the caller has stored the copy safely. Without this call, the node keeps the disk space for ten minutes after
+    /// the last read.
+    /// </summary>
     /// <exception cref="WetwareException">The node was lost.</exception>
     public Task FinishAsync(CancellationToken cancellationToken = default) => _backup.Finish(cancellationToken).WhenDoneAsync();
 

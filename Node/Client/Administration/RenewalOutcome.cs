@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>What has become of a renewed certificate.</summary>
-/// <param name="State">How far it has come.</param>
-/// <param name="Reason">Why it has not come further; empty if it is in use.</param>
+/// <summary>The result of delivering a renewed certificate to the cluster.</summary>
+/// <param name="State">How far the delivery has progressed.</param>
+/// <param name="Reason">Why the delivery has not progressed further; empty if the certificate is in use.</param>
 internal sealed record RenewalOutcome(RenewalState State, string Reason = "");

@@ -1,15 +1,20 @@
 namespace Wetware.Client;
 
-/// <summary>How far a renewed certificate has come.</summary>
+/// <summary>How far the delivery of a renewed certificate has progressed.</summary>
 internal enum RenewalState
 {
-    /// <summary>A node has confirmed that it presents it. For a client, the cluster has stored it, and admits the client by it.</summary>
+    /// <summary>
+    /// For a node: the node has confirmed that it presents the new certificate. For a client: the cluster has stored the certificate, and
+    /// admits the client with it.
+    /// </summary>
     Renewed,
 
-    /// <summary>The peer has a certificate of the same key that ends later, and keeps that.</summary>
+    /// <summary>The peer keeps its present certificate, which is signed by the same key and expires later.</summary>
     Kept,
 
-    /// <summary>The cluster has stored it, but the node has not answered. It takes the certificate when it returns.</summary>
+    /// <summary>
+    /// The cluster has stored the certificate, but the node has not answered. The node adopts the certificate when it is back.
+    /// </summary>
     Pending,
 
     /// <summary>The peer still depends on its earlier certificate.</summary>

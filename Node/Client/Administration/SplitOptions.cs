@@ -1,11 +1,11 @@
 namespace Wetware.Client;
 
-/// <summary>How a placement group is split.</summary>
+/// <summary>How a placement group (a shard of the queues and keys) is split.</summary>
 public sealed record SplitOptions
 {
     /// <summary>
-    /// The queues or partitions that move, with those that dead letters tie to them. With none, about half of all move, except those that
-    /// were in a transaction with keys.
+    /// The queues or partitions to move. Queues that are linked to them by dead-letter settings move too. If the list is empty, about half
+    /// of all queues move, except those that were used in a transaction with keys.
     /// </summary>
     public IReadOnlyList<string> Queues { get; init; } = [];
 
@@ -15,6 +15,6 @@ public sealed record SplitOptions
     /// <summary>Whether only to say what would move.</summary>
     public bool IsDryRun { get; init; }
 
-    /// <summary>Learns how many percent are copied.</summary>
+    /// <summary>Called with the percentage of the data that has been copied.</summary>
     public Action<int>? Progress { get; init; }
 }

@@ -6,8 +6,9 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// The registers of all nodes of a cluster, by paths such as <c>/&lt;peer id&gt;/some/name</c>. An anchor without references and without a
-/// value is removed. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if a node refuses the call or is lost.
+/// Reads and writes anchors: named slots in a node's memory that hold data or a capability. They have paths such as <c>/&lt;peer
+/// id&gt;/some/name</c>. An anchor without references and without a value is removed. Safe for concurrent use. Every method throws
+/// <see cref="WetwareException"/> if a node refuses the call or is lost.
 /// </summary>
 public sealed class AnchorClient
 {

@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>The kinds of values in an anchor.</summary>
+/// <summary>The kinds of values in an anchor (a named slot in a node's memory).</summary>
 public enum AnchorKind
 {
     /// <summary>No value.</summary>

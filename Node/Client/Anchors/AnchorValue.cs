@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>The value of an anchor. Disposing it releases its program or session.</summary>
+/// <summary>The value of an anchor (a named slot in a node's memory). Disposing it releases its program or session.</summary>
 /// <param name="Kind">The kind of value.</param>
 /// <param name="Data">The bytes; empty for other kinds.</param>
 /// <param name="Process">

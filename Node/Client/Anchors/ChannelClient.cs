@@ -5,9 +5,9 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Creates channels, and finds those that are stored in anchors. A channel is in the memory of one node, but can be used from everywhere.
-/// It ends with its last reference; an anchor that contains it also counts. Safe for concurrent use. Every method throws <see
-/// cref="WetwareException"/> if a node refuses the call or is lost.
+/// Creates channels, and finds those that are stored in anchors (named slots in a node's memory). A channel is in the memory of one node,
+/// but can be used from everywhere. It exists until its last reference is released; an anchor that contains it counts as a reference. Safe
+/// for concurrent use. Every method throws <see cref="WetwareException"/> if a node refuses the call or is lost.
 /// </summary>
 public sealed class ChannelClient
 {
@@ -36,7 +36,7 @@ public sealed class ChannelClient
             cancellationToken
         );
 
-    /// <summary>Creates a channel on the node at the start of a path, and stores it at the path.</summary>
+    /// <summary>Creates a channel on the node that the first segment of a path names, and stores the channel at that path.</summary>
     /// <param name="path">Such as <c>/&lt;peer id&gt;/some/name</c>.</param>
     /// <param name="items">See <see cref="MakeAsync(int, long, CancellationToken)"/>.</param>
     /// <param name="bytes">See <see cref="MakeAsync(int, long, CancellationToken)"/>.</param>

@@ -7,8 +7,9 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Content by its id. Every node finds every blob, and each block is verified. Safe for concurrent use. Every method throws <see
-/// cref="WetwareException"/> if the node refuses the call, or if all nodes are lost.
+/// Stores and fetches blobs: files that are addressed by the hash of their content. Every node finds every blob, and each block is
+/// verified. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call, or if all nodes are
+/// lost.
 /// </summary>
 public sealed class BlobClient
 {
@@ -21,7 +22,9 @@ public sealed class BlobClient
     /// <param name="progress">Called for each block in order, with the bytes so far and their total; 0 if that is unknown.</param>
     public BlobClient WithProgress(Action<long, long> progress) => new(_source, progress);
 
-    /// <summary>Adds content to the cache of the node, and returns its id. Only <see cref="PinAsync"/> makes it stay.</summary>
+    /// <summary>
+    /// Adds content to the cache of the node, and returns its id. The content can be evicted unless you call <see cref="PinAsync"/>.
+    /// </summary>
     public async Task<Cid> PutAsync(Stream content, ContentHash hash = ContentHash.Sha256, CancellationToken cancellationToken = default)
     {
         var (sent, total) = (0L, content.CanSeek ? content.Length - content.Position : 0);
@@ -71,7 +74,7 @@ public sealed class BlobClient
                 : Present(handle, cid, offset, size.Value) ?? await BlockAsync(cid, blob, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Makes the cluster keep a blob on so many nodes, and replace lost copies.</summary>
+    /// <summary>Makes the cluster keep a blob on <paramref name="replicas"/> nodes, and replace lost copies.</summary>
     /// <returns>The number of nodes that have it on disk now. It is at least 1.</returns>
     public Task<int> PinAsync(Cid blob, int replicas, CancellationToken cancellationToken = default) =>
         AskAsync(

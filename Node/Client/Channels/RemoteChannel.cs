@@ -21,7 +21,7 @@ public sealed class RemoteChannel : IDisposable
     public Capability Capability => _channel.Capability;
 
     /// <summary>Creates a channel reference from a capability, such as one that was received from another channel.</summary>
-    /// <param name="capability">Borrowed.</param>
+    /// <param name="capability">The capability. The caller still owns its reference.</param>
     public static RemoteChannel From(Capability capability)
     {
         ArgumentNullException.ThrowIfNull(capability);
@@ -38,7 +38,7 @@ public sealed class RemoteChannel : IDisposable
         SendAsync(value => value.SetData(data.Span), cancellationToken);
 
     /// <summary>Sends a reference. Returns when a receiver has it, or when it is in the buffer.</summary>
-    /// <param name="capability">Borrowed.</param>
+    /// <param name="capability">The capability. The caller still owns its reference.</param>
     /// <param name="cancellationToken">Cancels the operation, unless it is too late.</param>
     public Task SendAsync(Capability capability, CancellationToken cancellationToken = default)
     {

@@ -12,12 +12,12 @@ namespace Wetware.Client;
 /// If the node is lost, calls continue through another one, except those that start or delete a crawl or read its results.
 /// </summary>
 /// <remarks>
-/// After a restore of the cluster, a number that this client knows from before fails as a conflict until <see cref="ListAsync"/> returns
-/// it. Results must then be read from offset 0.
+/// After the cluster is restored from a backup, a call with a crawl number from before the restore fails as a conflict, until
+/// <see cref="ListAsync"/> has returned that number. Results must then be read from offset 0.
 /// </remarks>
 public sealed class CrawlClient
 {
-    /// <summary>The number of results that wait for a slow reader. Each may contain a page's text.</summary>
+    /// <summary>The maximum number of results that are buffered for a slow reader. Each may contain a page's text.</summary>
     private const int ItemsWaitingMax = 256;
 
     private readonly ISessionSource _source;
@@ -72,10 +72,10 @@ public sealed class CrawlClient
         }
     }
 
-    /// <summary>How far a crawl is.</summary>
+    /// <summary>Returns the progress of a crawl.</summary>
     public Task<CrawlStatus> StatusAsync(ulong id, CancellationToken cancellationToken = default) => ShowAsync(id, 0, cancellationToken);
 
-    /// <summary>How far a crawl is, with its largest hosts: at most 1,000, or 100 after its end.</summary>
+    /// <summary>Returns the progress of a crawl, with its largest hosts: at most 1,000, or 100 once the crawl has ended.</summary>
     public Task<CrawlStatus> ShowAsync(ulong id, uint hostsMax, CancellationToken cancellationToken = default) =>
         AskAsync(
             async node =>
@@ -212,7 +212,9 @@ public sealed class CrawlClient
         }
     }
 
-    /// <exception cref="IncarnationException">The number is from another incarnation than the node.</exception>
+    /// <exception cref="IncarnationException">
+    /// The client learned the crawl's number before the cluster was restored or recovered.
+    /// </exception>
     private CrawlService.Client ServiceFor(ulong id, GrantedServices node)
     {
         _known.Require(id, node.Incarnation);

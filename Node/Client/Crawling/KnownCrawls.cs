@@ -3,11 +3,12 @@ using System.Collections.Concurrent;
 namespace Wetware.Client;
 
 /// <summary>
-/// Remembers in which incarnation a client has learned the number of a crawl, and offsets of its results. Safe for concurrent use.
+/// Remembers in which incarnation of the cluster a client learned each crawl's number and result offsets. A restore or recovery starts a
+/// new incarnation, in which these may mean something else. Safe for concurrent use.
 /// </summary>
 internal sealed class KnownCrawls
 {
-    /// <summary>Entries that are kept. Beyond that, all are forgotten, and count as new at their next use.</summary>
+    /// <summary>The maximum number of entries. Beyond it, all are forgotten, and count as new at their next use.</summary>
     private const int EntriesMax = 1 << 16;
 
     private readonly ConcurrentDictionary<(ulong Crawl, Part Part), Incarnation> _known = new();
@@ -19,7 +20,7 @@ internal sealed class KnownCrawls
         Archive,
     }
 
-    /// <summary>Records that a node has named a crawl.</summary>
+    /// <summary>Records that a node of this incarnation has reported the crawl.</summary>
     public void Learn(ulong crawl, Incarnation incarnation) => Set((crawl, Part.Number), incarnation);
 
     /// <exception cref="IncarnationException">The client knows the number from another incarnation.</exception>

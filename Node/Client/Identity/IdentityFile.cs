@@ -44,7 +44,7 @@ internal static class IdentityFile
     public static byte[] ReadCertificate(string path) =>
         File.Exists(CertificateOf(path)) ? Convert.FromBase64String(TextFile.Read(CertificateOf(path), BytesMax).Trim()) : [];
 
-    /// <summary>Takes up a renewed certificate of a key that is in use. An unusable file changes nothing.</summary>
+    /// <summary>Loads a renewed certificate from disk into a key that is in use. An unusable file changes nothing.</summary>
     /// <param name="path">The file of the key.</param>
     /// <param name="key">The key.</param>
     /// <param name="ns">The cluster's name.</param>

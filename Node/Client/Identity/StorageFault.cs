@@ -9,7 +9,7 @@ internal static class StorageFault
     private const int ReadOnlyFileSystem = 30;
     private const int WindowsSharingViolation = unchecked((int)0x80070020);
 
-    /// <summary>Whether the only reason is another process's lock.</summary>
+    /// <summary>Whether the failure only means that another process has locked the file.</summary>
     public static bool IsHeld(IOException failure) => failure.HResult == WouldBlock;
 
     /// <summary>The explanation in one line, without the name of the file.</summary>

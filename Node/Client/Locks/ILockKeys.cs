@@ -4,7 +4,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>What locks need of a cluster. Tests connect it directly to a queue machine with a fake clock.</summary>
+/// <summary>
+/// The operations on keys that locks need from a cluster. Tests connect it directly to the queues' state machine, with a fake clock.
+/// </summary>
 internal interface ILockKeys
 {
     /// <inheritdoc cref="WetwareClientOptions.Held"/>
@@ -13,10 +15,10 @@ internal interface ILockKeys
     /// <inheritdoc cref="ISessionSource.Owner"/>
     SessionOwner? Owner => null;
 
-    /// <summary>Carries out a command, which then has its reply.</summary>
+    /// <summary>Executes a command, and stores the reply in the command.</summary>
     ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken);
 
-    /// <summary>Answers an encoded query, in the memory of a buffer.</summary>
+    /// <summary>Answers an encoded query. The answer can lie in the memory of <paramref name="answer"/>.</summary>
     ValueTask<ReadOnlyMemory<byte>> QueryAsync(GroupId group, ReadOnlyMemory<byte> query, PooledBuffer answer, CancellationToken stop);
 
     /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>

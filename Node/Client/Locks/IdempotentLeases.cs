@@ -6,9 +6,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Acquires or renews the lease of a lock once for all attempts of a request. All attempts wait with the same ticket. When it is
-/// granted, the renewal that starts its time to live also records the result. That renewal and the withdrawal of the ticket use the
-/// same idempotency key, so only one of them takes effect.
+/// Acquires or renews the lease of a lock once for all attempts of a request. All attempts wait with the same ticket (the key that marks a
+/// place in the lock's queue). When the lock is granted, the renewal that starts the ticket's time to live also records the result. That
+/// renewal and the withdrawal of the ticket use the same idempotency key, so only one of them takes effect.
 /// </summary>
 internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupId group, string name, string key)
 {
@@ -21,7 +21,9 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
     /// <summary>Returns null if others keep the lock for longer than the wait.</summary>
     /// <param name="wait">How long to wait for others.</param>
     /// <param name="options">The options. The owner can differ between attempts.</param>
-    /// <param name="willRepeat">Cancelled if another attempt is sure to follow, which then keeps the place.</param>
+    /// <param name="willRepeat">
+    /// Cancelled if another attempt is sure to follow. The ticket then stays, so that the next attempt keeps its place.
+    /// </param>
     /// <param name="stop">Stops waiting.</param>
     public async Task<LockLease?> TryLeaseAsync(TimeSpan wait, LockOptions options, CancellationToken willRepeat, CancellationToken stop)
     {
@@ -142,7 +144,9 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
     private async Task<LockLease?> RecallAsync(Idempotency request, CancellationToken stop) =>
         ResultOf(await keys.ExecuteAsync(IdempotentCommands.Recall(request, new() { Group = group }), stop).ConfigureAwait(false));
 
-    /// <summary>The note has the id and the value of the ticket.</summary>
+    /// <summary>
+    /// Creates or renews the ticket under an idempotency key. The note in the idempotency record holds the ticket's id and value.
+    /// </summary>
     private ValueTask<QueueReply> WriteAsync(Idempotency request, Ticket ticket, CancellationToken stop)
     {
         var write = ticket.Write;

@@ -14,9 +14,11 @@ public sealed class LeaderElection
     /// <summary>Its name.</summary>
     public string Name { get; }
 
-    /// <summary>Waits until the caller leads, also through an outage of any length, which it reports like <see cref="ObserveAsync"/>.</summary>
+    /// <summary>
+    /// Waits until the caller is the leader, even through an outage of any length. It reports outages like <see cref="ObserveAsync"/>.
+    /// </summary>
     /// <param name="candidate">What observers see as the <see cref="LockLease.Owner"/>, such as an address.</param>
-    /// <param name="timeToLive">How long a dead leader stays in office; null for 15 seconds.</param>
+    /// <param name="timeToLive">How long a crashed leader remains the leader; null for 15 seconds.</param>
     /// <param name="cancellationToken">Ends the campaign. It does not end the leadership.</param>
     /// <returns>Dispose it to resign.</returns>
     /// <exception cref="WetwareException">An option is invalid, or the policy denies the election.</exception>
@@ -73,7 +75,7 @@ public sealed class LeaderElection
         }
     }
 
-    /// <summary>The leader after each change of a ticket.</summary>
+    /// <summary>Yields the leader after each change of a ticket (the key that stands for one candidate).</summary>
     private async IAsyncEnumerable<LockLease?> LeadersAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         while (true)

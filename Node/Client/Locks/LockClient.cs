@@ -17,7 +17,9 @@ public sealed class LockClient : ILockClient
     internal LockClient(ILockKeys keys, TimeProvider time, GroupId group = default) =>
         (_keys, _time, _group) = (keys, time, group == default ? Protocol.Members.GroupInfo.First : group);
 
-    /// <summary>The locks of a placement group. Each group has its own. The default is the first group.</summary>
+    /// <summary>
+    /// Returns a client for the locks of a placement group (a shard). Each group has its own locks. The default is group 1.
+    /// </summary>
     public LockClient In(GroupId group) => new(_keys, _time, group);
 
     /// <summary>Waits until the caller holds a lock.</summary>
@@ -44,8 +46,8 @@ public sealed class LockClient : ILockClient
     ) => TakeAsync<LockHandle>(name, wait, options, cancellationToken).AsTask();
 
     /// <summary>
-    /// Acquires a lock that nothing renews by itself, for a caller without a process of its own here, such as an HTTP client. Its time to
-    /// live starts with its turn. Any client can then call <see cref="RenewAsync"/> and <see cref="ReleaseAsync"/>.
+    /// Acquires a lock that is not renewed automatically, for a caller outside this process, such as an HTTP client. The time to live
+    /// starts when the lock is granted. Any client can then call <see cref="RenewAsync"/> and <see cref="ReleaseAsync"/>.
     /// </summary>
     /// <returns>Null if the time is over.</returns>
     /// <inheritdoc cref="TryAcquireAsync" path="/param|/exception"/>

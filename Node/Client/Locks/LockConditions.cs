@@ -4,8 +4,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The locks that a transaction requires. Each is a condition on the revision of a ticket. A renewal changes that too, so a transaction
-/// that fails on it is sent again with the new revision, for as long as the ticket exists.
+/// The locks that a transaction requires. Each is a condition on the revision of the holder's ticket, the key that stands for its claim. A
+/// renewal changes that revision too. So a transaction whose condition fails is sent again with the new revision, for as long as the ticket
+/// exists.
 /// </summary>
 internal sealed class LockConditions(ILockKeys keys)
 {
@@ -15,7 +16,7 @@ internal sealed class LockConditions(ILockKeys keys)
     public static WetwareException Lost(string name) =>
         new(FailureReason.Conflict, $"lock '{name}' is lost: it expired or was released, and another holder may have it");
 
-    /// <summary>Returns the condition for a place in the transaction.</summary>
+    /// <summary>Records that an operation of the transaction requires a lock, and returns the condition to put at that index.</summary>
     /// <param name="index">The index of the operation.</param>
     /// <param name="lease">The lease.</param>
     /// <param name="revision">The last known revision of its ticket.</param>

@@ -11,7 +11,7 @@ public sealed class LockHandle : ILockHandle
 
     internal LockHandle(LockWaiter waiter, TicketKeeper keeper) => (_waiter, Keeper) = (waiter, keeper);
 
-    /// <summary>The claim, as other clients see it.</summary>
+    /// <summary>The lease on the lock, as other clients see it.</summary>
     public LockLease Lease => Keeper.Ticket.Lease;
 
     /// <summary>
@@ -21,8 +21,9 @@ public sealed class LockHandle : ILockHandle
     public ulong FencingToken => Lease.FencingToken;
 
     /// <summary>
-    /// Cancelled before another can get the lock: at its release, or when four fifths of the time to live have passed without a renewal. A
-    /// paused process notices that late, so writes also need the <see cref="FencingToken"/> or <c>QueueTransaction.ExpectLock</c>.
+    /// Cancelled before another client can get the lock: at its release, or when four fifths of the time to live have passed without a
+    /// renewal. A paused process notices that late, so writes also need the <see cref="FencingToken"/> or
+    /// <c>QueueTransaction.ExpectLock</c>.
     /// </summary>
     public CancellationToken Lost => Keeper.Ended;
 

@@ -6,7 +6,7 @@ namespace Wetware.Client;
 /// <param name="Name">The name of the lock.</param>
 /// <param name="Id">Identifies this claim: 32 hex digits. It is no secret; the policy decides who can use it.</param>
 /// <param name="FencingToken">Greater than that of each earlier holder, and the same after a renewal. Below 2^53.</param>
-/// <param name="Owner">What the holder has said about itself.</param>
-/// <param name="TimeToLive">How long the claim outlives a renewal.</param>
-/// <param name="Group">The placement group of the lock.</param>
+/// <param name="Owner">The holder's description of itself, such as its address.</param>
+/// <param name="TimeToLive">How long the claim stays valid after each renewal.</param>
+/// <param name="Group">The placement group (shard) that stores the lock.</param>
 public sealed record LockLease(string Name, string Id, ulong FencingToken, string Owner, TimeSpan TimeToLive, GroupId Group);

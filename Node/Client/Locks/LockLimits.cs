@@ -3,32 +3,38 @@ namespace Wetware.Client;
 /// <summary>The limits of locks.</summary>
 internal static class LockLimits
 {
-    /// <summary>Bytes of UTF-8 in a name. With the prefix and the id of a ticket, it fits into a key.</summary>
+    /// <summary>
+    /// The maximum UTF-8 bytes in a lock's name. The name must fit into a key, together with a prefix and the id of a ticket (a holder's or
+    /// waiter's entry).
+    /// </summary>
     public const int NameBytesMax = 512;
 
     /// <summary>Bytes of UTF-8 in the description of an owner. Each renewal writes it again.</summary>
     public const int OwnerBytesMax = 1024;
 
-    /// <summary>How often a transaction is sent again because a renewal has overtaken it. Then it fails without effect.</summary>
+    /// <summary>
+    /// How often a transaction is sent again because a renewal has changed the revision of a lock that it requires. Then it fails without
+    /// effect.
+    /// </summary>
     public const int ConditionRetriesMax = 32;
 
-    /// <summary>With less, a single slow commit would end the lock.</summary>
+    /// <summary>The shortest time to live. With less, a single slow commit would end the lock.</summary>
     public static TimeSpan TimeToLiveMin => TimeSpan.FromSeconds(1);
 
-    /// <summary>With more, nobody would wait for the lock of a dead holder.</summary>
+    /// <summary>The longest time to live. With more, nobody would wait for the lock of a dead holder.</summary>
     public static TimeSpan TimeToLiveMax => TimeSpan.FromDays(1);
 
     /// <summary>The longest finite wait, which a timer still supports.</summary>
     public static TimeSpan WaitMax => TimeSpan.FromDays(49);
 
     /// <summary>
-    /// How long a caller waits for a release whose failure it ignores. The attempt continues, and then the ticket expires.
+    /// How long a caller waits for a best-effort release. The release continues in the background; if it fails, the ticket expires.
     /// </summary>
     public static TimeSpan ReleaseWaitMax => TimeSpan.FromSeconds(5);
 
     /// <summary>The delay before a failed renewal or watch is tried again.</summary>
     public static TimeSpan RetryDelay => TimeSpan.FromMilliseconds(100);
 
-    /// <summary>With more, a timer could not add it to the longest wait.</summary>
+    /// <summary>The longest timeout option. It is added to the longest wait, and the sum must still fit into a timer.</summary>
     public static TimeSpan TimeoutMax => TimeSpan.FromHours(1);
 }

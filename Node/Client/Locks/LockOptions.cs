@@ -25,7 +25,7 @@ public sealed record LockOptions
     public int Permits { get; init; } = 1;
 
     /// <summary>
-    /// What others see of the holder, such as its address: at most 1,024 bytes of UTF-8. By default, "machine:process id".
+    /// What others see of the holder, such as its address: at most 1,024 bytes of UTF-8. By default, "host name:process id".
     /// </summary>
     public string Owner { get; init; } = string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}:{Environment.ProcessId}");
 
@@ -35,7 +35,7 @@ public sealed record LockOptions
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Checks the options.</summary>
-    /// <exception cref="WetwareException">One cannot work.</exception>
+    /// <exception cref="WetwareException">An option is invalid.</exception>
     [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]
     public void Validate()
     {

@@ -5,10 +5,13 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Takes a ticket of a lock, and waits until the lock is granted. A ticket that is lost meanwhile is replaced.</summary>
+/// <summary>
+/// Creates a ticket (a key that marks a place in the lock's queue), and waits until the lock is granted. A ticket that is lost meanwhile is
+/// replaced.
+/// </summary>
 internal sealed class LockWaiter(TicketStore store, TimeProvider time)
 {
-    /// <summary>Whether a new ticket is on its way. Its removal must not overtake it.</summary>
+    /// <summary>Whether the command that creates a ticket is in flight. The removal of that ticket must not overtake the command.</summary>
     private bool _isAdding;
 
     /// <summary>
@@ -22,7 +25,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     /// <summary>Returns the keeper of a ticket that holds the lock; null if the wait is over first.</summary>
     /// <param name="options">The options of the ticket. Each attempt gives it a new id.</param>
     /// <param name="wait">How long to wait for others.</param>
-    /// <param name="cancellationToken">Gives up the place.</param>
+    /// <param name="cancellationToken">Stops waiting, and gives up the place in the queue.</param>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<TicketKeeper?> AcquireAsync(LockOptions options, TimeSpan wait, CancellationToken cancellationToken)
     {
@@ -73,7 +76,9 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         }
     }
 
-    /// <summary>Waits with a stored ticket, which others may wait with too. The ticket stays, whatever the result.</summary>
+    /// <summary>
+    /// Continues to wait with an existing ticket, which other callers may be using too. The ticket is not removed, whatever the result.
+    /// </summary>
     /// <returns>The renewed ticket, or null if it is gone; and whether it has got the lock in time.</returns>
     public async Task<(Ticket? Ticket, bool IsHeld)> ResumeAsync(string id, TimeSpan wait, CancellationToken cancellationToken)
     {
@@ -96,7 +101,9 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         }
     }
 
-    /// <summary>Removes a ticket if the cluster answers soon. Otherwise, the attempt continues until the ticket has expired.</summary>
+    /// <summary>
+    /// Removes a ticket, but waits only briefly for the answer. The removal continues in the background until the ticket has expired.
+    /// </summary>
     /// <param name="id">The ticket.</param>
     /// <param name="timeToLive">When it expires.</param>
     /// <param name="stop">Ends the wait, and not the attempt.</param>
@@ -122,7 +129,8 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(alive.Token, timeout);
         var (own, retry) = (keeper.Ticket, new Retry(LockLimits.RetryDelay, time));
 
-        // A second predecessor tells whether the removal of the first one grants a lock with one permit.
+        // List at least two predecessors: for a lock with one permit, the second shows whether the removal of the nearest one grants the
+        // lock.
         var ahead = (ushort)(own.Permits <= QueueLimits.TicketsAheadMax ? Math.Max(2, own.Permits) : 0);
         for (var isListed = false; ; isListed = false)
         {
@@ -176,7 +184,8 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     private async Task<bool> AwaitRemovalsAsync(Ticket own, Dictionary<string, Ticket> before, ulong from, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        // With one permit, only the removal of the predecessor can be the last one. So a release wakes one waiter, not all.
+        // With one permit, the lock cannot be granted before the nearest predecessor is removed, so only that ticket is watched. A release
+        // then wakes one waiter, not all.
         var watched = own.Permits == 1 ? before.MaxBy(static other => other.Value.Token).Key : store.Prefix;
         await foreach (var (key, ticket) in store.WatchAsync(watched, from, window: default, stop).ConfigureAwait(false))
         {

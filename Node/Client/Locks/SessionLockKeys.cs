@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>The keys of a session, for its locks.</summary>
+/// <summary>Gives locks access to the cluster's keys through a client's session.</summary>
 internal sealed class SessionLockKeys(QueueCommands commands) : ILockKeys
 {
     public HeldLeases? Held => commands.Held;

@@ -16,8 +16,8 @@ namespace Wetware.Client;
 /// Invariant: a ticket that is gone never returns, because each renewal expects a revision. So the tickets before another one only get
 /// fewer, and one that holds the lock does so for as long as it exists.
 /// </remarks>
-/// <param name="Lease">What users see of it.</param>
-/// <param name="Permits">How many holders it tolerates, with itself.</param>
+/// <param name="Lease">The public view of the ticket.</param>
+/// <param name="Permits">The most concurrent holders that this ticket allows, including itself.</param>
 /// <param name="Revision">The revision of its last known change; 0 before it is stored.</param>
 internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
 {
@@ -28,10 +28,13 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
 
     public string Key => KeyOf(Lease.Name, Lease.Id);
 
-    /// <summary>Holds if the ticket exists, and has not been renewed since <see cref="Revision"/>.</summary>
+    /// <summary>A transaction condition that is true if the ticket exists, and has not been renewed since <see cref="Revision"/>.</summary>
     public QueueOperation Condition => QueueOperation.Expect(KeyNames.Encode(Key), Revision).In(Lease.Group);
 
-    /// <summary>Creates or renews the ticket. Clients batch no conditional creation, so no two tickets get the same token.</summary>
+    /// <summary>
+    /// The command that creates or renews the ticket. Clients never batch a conditional creation with other commands, so no two tickets get
+    /// the same token.
+    /// </summary>
     public QueueCommand Write
     {
         get
@@ -47,7 +50,7 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
     public static Ticket New(GroupId group, string name, string id, LockOptions options) =>
         new(new(name, id, 0, options.Owner, options.TimeToLive, group), options.Permits, 0);
 
-    /// <summary>The start of the keys of a lock. Those of a lock named "NAME/more" have it too.</summary>
+    /// <summary>The prefix of a lock's keys. The keys of a lock named "NAME/more" have this prefix too.</summary>
     /// <exception cref="WetwareException">The name is too long.</exception>
     public static string PrefixOf(string name) => $"locks/{RequireName(name)}/";
 
@@ -105,7 +108,7 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
             : throw new WetwareException(FailureReason.Invalid, $"key '{key}' is not valid for lock '{name}'; delete it");
     }
 
-    /// <summary>The tickets that hold the lock, the oldest first. Their number exceeds the permits of none of them.</summary>
+    /// <summary>The tickets that hold the lock, the oldest first. Their number is at most the smallest permit count among them.</summary>
     public static List<Ticket> HoldersOf(IEnumerable<Ticket> tickets)
     {
         var (holders, permits) = (new List<Ticket>(), int.MaxValue);

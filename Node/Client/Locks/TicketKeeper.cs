@@ -5,9 +5,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Client;
 
 /// <summary>
-/// Renews a ticket until it is released or lost. Invariant: <see cref="Ended"/> is cancelled before the ticket can expire. The cluster
-/// counts the time to live from the commit of a renewal, and this counts four fifths of it from before the renewal was sent. Safe for
-/// concurrent use.
+/// Renews a ticket (the key that stands for a holder or waiter of a lock) until it is released or lost. Invariant: <see cref="Ended"/> is
+/// cancelled before the ticket can expire. The cluster counts the time to live from the commit of a renewal, and this counts four fifths of
+/// it from before the renewal was sent. Safe for concurrent use.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "Users keep its token after the end, and it has no timer or wait handle.")]
 internal sealed class TicketKeeper
@@ -20,7 +20,7 @@ internal sealed class TicketKeeper
     private readonly CancellationTokenSource _ended = new();
     private readonly CancellationTokenRegistration _closing;
 
-    /// <summary>Starts the renewals. Most locks are released before, and so need nothing else.</summary>
+    /// <summary>The timer that starts the renewals. Most locks are released before it fires, and so never start the renewal loop.</summary>
     private readonly Deadline _firstRenewal;
     private bool _isStopped;
     private volatile Ticket _ticket;
@@ -53,7 +53,10 @@ internal sealed class TicketKeeper
     /// <summary>Why the last renewal has failed; null if it has not.</summary>
     public Exception? Failure => _failure;
 
-    /// <summary>Reads the clock, because timers are late after a pause of the process. Once false, it stays false.</summary>
+    /// <summary>
+    /// Whether the ticket is neither released nor lost. It reads the clock, because timers are late after a pause of the process. Once
+    /// false, it stays false.
+    /// </summary>
     public bool IsAlive
     {
         get

@@ -7,7 +7,9 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Client;
 
-/// <summary>Reads and writes the tickets of one lock. Safe for concurrent use.</summary>
+/// <summary>
+/// Reads and writes the tickets of one lock. A ticket is a key that stands for one holder or waiter. Safe for concurrent use.
+/// </summary>
 internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
 {
     public string Name { get; } = Ticket.RequireName(name);
@@ -94,11 +96,17 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
     public async Task<Ticket?> FindAsync(LockLease lease, CancellationToken cancellationToken) =>
         await FindAsync(lease.Id, cancellationToken).ConfigureAwait(false) is { } found && found.Token == lease.FencingToken ? found : null;
 
-    /// <summary>All tickets by their keys, and the revision from which on changes may be missing in them.</summary>
+    /// <summary>
+    /// Lists all tickets by their keys. Also returns the first revision whose changes may be missing from the list, at which a watch should
+    /// start.
+    /// </summary>
     public Task<(Dictionary<string, Ticket> Tickets, ulong From)> ListAsync(CancellationToken cancellationToken) =>
         ListAsync(0, 0, cancellationToken);
 
-    /// <summary>The same for at least the ticket with a token and so many before it; all for 0.</summary>
+    /// <summary>
+    /// Lists at least the ticket with <paramref name="token"/> and the <paramref name="ahead"/> tickets before it; all tickets if these are
+    /// 0.
+    /// </summary>
     public async Task<(Dictionary<string, Ticket> Tickets, ulong From)> ListAsync(
         ulong token,
         ushort ahead,
@@ -125,7 +133,10 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         }
     }
 
-    /// <summary>The changed tickets with a prefix; null for one that is gone. It ends if changes are missing: then list again.</summary>
+    /// <summary>
+    /// Yields each changed ticket whose key has the prefix, with null for a removed one. The sequence ends if changes were missed; the
+    /// caller must then list the tickets again.
+    /// </summary>
     public async IAsyncEnumerable<(string Key, Ticket? Ticket)> WatchAsync(
         string prefix,
         ulong from,

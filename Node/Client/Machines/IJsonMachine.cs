@@ -1,9 +1,9 @@
 namespace Wetware.Client;
 
-/// <summary>A machine that takes the JSON of its application.</summary>
+/// <summary>A state machine that receives the JSON settings of its application.</summary>
 internal interface IJsonMachine
 {
     /// <summary>Called before any other method.</summary>
-    /// <exception cref="InvalidOperationException">One of its types is unknown.</exception>
+    /// <exception cref="InvalidOperationException">The JSON settings have no metadata for one of the machine's types.</exception>
     void Use(PayloadJson json);
 }

@@ -3,7 +3,7 @@ using Wetware.Protocol;
 namespace Wetware.Client;
 
 /// <summary>
-/// The machine service of a node in this process. It makes the same checks as for a call, and fails in the same way, but needs no message.
+/// The state machine service of a node in this process. It checks and fails like a remote call, but without encoding an RPC message.
 /// </summary>
 internal interface ILocalMachines
 {

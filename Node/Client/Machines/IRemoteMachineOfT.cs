@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Client;
 
-/// <summary>A replicated state machine with typed commands. A fake implements three methods, which the others call.</summary>
+/// <summary>
+/// A replicated state machine with typed commands. A test fake only needs to implement the three abstract methods; the other methods call
+/// these.
+/// </summary>
 public interface IRemoteMachine<TCommand, TQuery, TReply>
 {
     /// <summary>Executes a command exactly once, even if an answer is lost or the leader changes.</summary>
@@ -28,7 +31,9 @@ public interface IRemoteMachine<TCommand, TQuery, TReply>
     ValueTask<TResult> ExecutePooledAsync<TResult>(IReturns<TResult> command, CancellationToken cancellationToken = default) =>
         new(ExecuteAsync(command, cancellationToken));
 
-    /// <summary>Executes a command once for its key. A repeat from any client gets the first result, until the key expires.</summary>
+    /// <summary>
+    /// Executes a command once for its idempotency key. A repeat from any client gets the first result, until the key expires.
+    /// </summary>
     /// <inheritdoc cref="RemoteMachine.ExecuteAsync(ReadOnlySpan{byte}, string, CancellationToken)" path="/exception"/>
     [OverloadResolutionPriority(-1)]
     Task<TReply> ExecuteAsync(TCommand command, string? idempotencyKey, CancellationToken cancellationToken = default);
@@ -81,7 +86,7 @@ public interface IRemoteMachine<TCommand, TQuery, TReply>
     ValueTask<TResult> QueryPooledAsync<TResult>(IReturns<TResult> query, CancellationToken cancellationToken = default) =>
         new(QueryAsync(query, cancellationToken));
 
-    /// <summary>Answers a query from what one replica has, which may be behind. It needs no quorum.</summary>
+    /// <summary>Answers a query from the state of one replica, which may be out of date. It needs no quorum.</summary>
     /// <inheritdoc cref="RemoteMachine.QueryStaleAsync" path="/exception"/>
     Task<TReply> QueryStaleAsync(TQuery query, CancellationToken cancellationToken = default);
 

@@ -1,9 +1,15 @@
 namespace Wetware.Client;
 
-/// <summary>A serializer of replies whose bytes do not name their type. Without it, a caller reads the contract's reply type, and casts.</summary>
+/// <summary>
+/// A serializer of replies whose bytes do not name their type. Without this interface, a caller deserializes the machine's general reply
+/// type, and casts it to the declared type.
+/// </summary>
 public interface IReplySerializer
 {
-    /// <summary>Returns what reads the replies to an <see cref="IReturns{TResult}"/>; null if this serializer does. Called before each request.</summary>
+    /// <summary>
+    /// Returns the serializer that reads the replies to an <see cref="IReturns{TResult}"/>; null to use this serializer. Called before each
+    /// request.
+    /// </summary>
     /// <exception cref="NotSupportedException">It does not know the type.</exception>
     IPayloadSerializer<TResult>? ForReply<TResult>();
 }

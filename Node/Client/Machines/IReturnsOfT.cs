@@ -1,7 +1,9 @@
 namespace Wetware.Client;
 
 /// <summary>Declares the reply type of a machine's command or query, so that its caller needs no cast.</summary>
-/// <typeparam name="TResult">The reply type of the contract, or one that derives from it. That of the contract can be <see cref="object"/>.</typeparam>
+/// <typeparam name="TResult">
+/// The machine's general reply type, or a type that derives from it. The general type can be <see cref="object"/>.
+/// </typeparam>
 public interface IReturns<TResult> : IReturns
 {
     string? IReturns.FindMismatch(object? reply) =>

@@ -6,8 +6,8 @@ namespace Wetware.Client;
 
 /// <summary>Hashes a value by its JSON. Snapshots store the result, so it must never change.</summary>
 /// <remarks>
-/// Order does not count, because that of a set or a dictionary differs between a replica that has loaded it and one that has not. Nor does
-/// a property with a default value, so that a build which adds one gives an older state its former hash.
+/// The order of items is ignored, because the order of a set or a dictionary can differ between a replica that loaded a snapshot and one
+/// that did not. Properties with default values are ignored too, so that adding a property does not change the hash of an older state.
 /// </remarks>
 internal static class JsonDigest
 {
@@ -53,7 +53,7 @@ internal static class JsonDigest
     /// <summary>Whether it is the default of a number, a string, a date, a time or a <see cref="Guid"/>.</summary>
     private static bool IsZero(ReadOnlySpan<byte> text) => text[(text.StartsWith("0001-01-01"u8) ? 10 : 0)..].Trim("0-:+T"u8).IsEmpty;
 
-    /// <summary>Which characters are escaped can differ between releases of .NET.</summary>
+    /// <summary>Returns the unescaped text, because releases of .NET can differ in which characters they escape.</summary>
     private static ReadOnlySpan<byte> Text(scoped ref Utf8JsonReader reader)
     {
         if (!reader.ValueIsEscaped)

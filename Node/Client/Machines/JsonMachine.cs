@@ -21,10 +21,12 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     private Codec? _codec;
     private MachineContext? _context;
 
-    /// <summary>All of the machine's state. The start fails for a field that JSON would not restore, here or in the machine.</summary>
+    /// <summary>
+    /// All of the machine's state. The machine fails to start if it, or this object, has a field that JSON would not restore.
+    /// </summary>
     public TState State { get; protected set; } = new();
 
-    /// <summary>The time, the timers and the version of the current entry.</summary>
+    /// <summary>The time, the timers and the version for the log entry that is being applied.</summary>
     /// <exception cref="InvalidOperationException">No entry is being applied, as in a query.</exception>
     protected MachineContext Context => _context ?? throw new InvalidOperationException("only Apply, OnTimer and OnVersion have a context");
 
@@ -43,8 +45,8 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     public abstract TReply Query(TQuery query);
 
     /// <summary>
-    /// Hashes the JSON of the state, without its order and its default values. That takes as long as a snapshot, so a machine with a
-    /// large state should keep a hash of its own, or return null.
+    /// Hashes the JSON of the state, ignoring the order of items and properties with default values. That takes as long as a snapshot, so a
+    /// machine with a large state should keep a hash of its own, or return null.
     /// </summary>
     public virtual ulong? Digest() => JsonDigest.Of(State, Json.State) - Json.InitialDigest;
 
@@ -84,11 +86,15 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     /// <summary>Called through the log, once the time of a timer has come.</summary>
     protected virtual void OnTimer(string timer) { }
 
-    /// <summary>Called through the log when the group switches from a version, which is 0 at first, to that of the context.</summary>
+    /// <summary>
+    /// Called through the log when the replicas switch from version <paramref name="former"/>, which is 0 at first, to the version in the
+    /// context.
+    /// </summary>
     protected virtual void OnVersion(int former) { }
 
     /// <summary>
-    /// The first version of the machine that understands a command, which is refused until the group has it. Must not use the state.
+    /// The first version of the machine that understands a command. The command is refused until the replicas have switched to that
+    /// version. Must not use the state.
     /// </summary>
     protected virtual int VersionOf(TCommand command) => 1;
 

@@ -99,7 +99,7 @@ internal static class JsonStateCheck
             ) == JsonObjectCreationHandling.Populate
         );
 
-    /// <summary>A static array counts as a table of constants.</summary>
+    /// <summary>Whether a field can hold changing state. A static read-only array counts as a table of constants.</summary>
     private static bool CanChange(FieldInfo field) =>
         !(field.IsInitOnly || field.IsLiteral)
         || (

@@ -4,7 +4,9 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
 
-/// <summary>Joins the commands for one machine to one log entry. Each has a result of its own. Safe for concurrent use.</summary>
+/// <summary>
+/// Batches concurrent commands for one state machine into one log entry. Each command gets its own result. Safe for concurrent use.
+/// </summary>
 internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineCall, MachineStatus>(new())
 {
     /// <summary>Bytes of commands in a batch, unless it has only one.</summary>
@@ -15,7 +17,10 @@ internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineC
     protected override bool Fits(List<MachineCall> batch, MachineCall next, long bytes) =>
         batch.Count < MachineLimits.BatchCommandsMax && bytes <= BytesMax;
 
-    /// <summary>If the replies outgrow what a session keeps, the machine applies only the first commands. The others go again.</summary>
+    /// <summary>
+    /// Sends a batch. If the replies exceed the bytes that the cluster keeps for retries, the machine applies only the first commands, and
+    /// the rest are sent again.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     protected override async ValueTask SendAsync(List<MachineCall> batch)
     {
@@ -44,7 +49,10 @@ internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineC
         }
     }
 
-    /// <summary>Gives results to the commands from one on; without any, the status of the batch. Returns the first without one.</summary>
+    /// <summary>
+    /// Assigns the results to the commands from index <paramref name="first"/> on. If there are no results, all these commands get the
+    /// status of the batch. Returns the index of the first command that still has no result.
+    /// </summary>
     private static int Answer(List<MachineCall> batch, int first, MachineStatus status, ReadOnlySpan<byte> results)
     {
         var next = first;

@@ -6,8 +6,8 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Client;
 
 /// <summary>
-/// A request to a machine from the API to its reply: a command, a batch of them, or a query. Reused. Its caller returns it after a reply.
-/// After an exception, an attempt may still be using it, so it is left to the garbage collector.
+/// A pooled request to a state machine, and its reply: a command, a batch of commands, or a query. The caller returns it to the pool after
+/// a reply. After an exception, an attempt may still be using it, so it is left to the garbage collector.
 /// </summary>
 internal sealed class MachineCall : PendingCommand<MachineStatus>
 {
@@ -23,11 +23,14 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
     /// <summary>The reply without its status. Valid until <see cref="Return"/>.</summary>
     public ReadOnlyMemory<byte> Reply { get; private set; }
 
-    /// <summary>A command whose caller has chosen its session and number can be repeated too.</summary>
+    /// <summary>
+    /// True for a query. Also true for a command that already has a command session and a number, by which the cluster recognizes a repeat.
+    /// </summary>
     public override bool IsIdempotent => !_header.HasCommands || _header.Session != 0;
 
     /// <summary>
-    /// The kind of batch that this command needs. Older clusters refuse tagged batches, so untagged commands are kept out of them.
+    /// The kind of batch that this command needs. Older clusters refuse tagged batches, which carry versions and idempotency keys, so
+    /// commands without a tag are kept out of them.
     /// </summary>
     public MachineRequestKind BatchKind => Tag.HasFields ? MachineRequestKind.ExecuteTagged : MachineRequestKind.Execute;
 
@@ -60,7 +63,7 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
         return (MachineStatus)reply.Span[0];
     }
 
-    /// <summary>Takes its part of the reply to a batch, in place of its command.</summary>
+    /// <summary>Completes this command with its part of a batch's reply. The reply overwrites the command's bytes.</summary>
     public void SetResult(MachineStatus status, ReadOnlySpan<byte> reply)
     {
         Reply = _bytes.Set(reply);

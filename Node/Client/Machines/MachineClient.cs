@@ -70,7 +70,9 @@ public sealed class MachineClient : IMachineClient
     public Task RemoveAsync(string name, CancellationToken cancellationToken = default) =>
         ChangeAsync(MachineChange.Remove, name, "", cancellationToken);
 
-    /// <summary>Declares the differences between the replicas so far harmless, and restarts their checksums. It changes no state.</summary>
+    /// <summary>
+    /// Declares all past differences between the replicas of a machine harmless, and restarts their checksums. It changes no state.
+    /// </summary>
     /// <remarks>Needs the right <c>member-admin.change</c>.</remarks>
     /// <exception cref="WetwareException">The machine is unknown, or has no quorum.</exception>
     public Task AcceptAsync(string name, CancellationToken cancellationToken = default) =>

@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>What the hosts and the callers of a machine with typed commands agree on.</summary>
+/// <summary>What the nodes that run a state machine with typed commands and its callers agree on: its name and its serializers.</summary>
 /// <param name="Name">The name of the machine.</param>
 /// <param name="Commands">Serializes its commands. An <see cref="IVersionedSerializer{T}"/> also gives them versions.</param>
 /// <param name="Queries">Serializes its queries.</param>

@@ -4,7 +4,10 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
 
-/// <summary>Reaches one machine in whichever incarnation of the cluster is current. Safe for concurrent use.</summary>
+/// <summary>
+/// Sends requests to one state machine in the current incarnation of the cluster. A restore or recovery starts a new incarnation. Safe for
+/// concurrent use.
+/// </summary>
 internal sealed class MachineLink(ISessionSource source, string name, bool isStale)
 {
     private MachineSender? _sender;

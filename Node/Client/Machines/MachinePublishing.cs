@@ -7,14 +7,21 @@ namespace Wetware.Client;
 /// <summary>Publishes values, and messages with options, from a state machine.</summary>
 public static class MachinePublishing
 {
-    /// <summary>Far below the limit of a queue, so that a queue whose clock differs from the machine's does not refuse the message.</summary>
+    /// <summary>
+    /// The longest delay of a message, in days. It is far below the limit of a queue, so that a queue whose clock differs from the
+    /// machine's does not refuse the message.
+    /// </summary>
     private const int WaitDaysMax = 18_250;
 
-    /// <summary>Publishes a message exactly once. Options other than the defaults need cluster level 8.</summary>
+    /// <summary>
+    /// Publishes a message exactly once. Options other than the defaults need cluster level 8 (the version of the replicated behaviour).
+    /// </summary>
     /// <param name="context">The context of the machine.</param>
     /// <param name="queue">The name of the queue.</param>
     /// <param name="payload">With the headers, at most <see cref="MachineLimits.CommandBytesMax"/> bytes.</param>
-    /// <param name="options">Any but the two keys. A delay counts from <see cref="MachineContext.Date"/>.</param>
+    /// <param name="options">
+    /// Any options except <c>Key</c> and <c>IdempotencyKey</c>. A delay counts from <see cref="MachineContext.Date"/>.
+    /// </param>
     /// <exception cref="ArgumentException">An argument is invalid. If the machine does not catch this, its command is rejected.</exception>
     public static void Publish(this MachineContext context, string queue, ReadOnlySpan<byte> payload, PublishOptions options)
     {
@@ -31,7 +38,7 @@ public static class MachinePublishing
             throw context.RefuseOptions(rule);
         }
 
-        // The order of a dictionary can differ between replicas.
+        // The headers are sorted, because the order of a dictionary can differ between replicas.
         var headers = HeaderCodec.Encode(
             options.Headers is null ? null : new SortedDictionary<string, string>(options.Headers.ToDictionary(), StringComparer.Ordinal)
         );
@@ -50,7 +57,9 @@ public static class MachinePublishing
     /// <param name="queue">The name of the queue.</param>
     /// <param name="value">The value.</param>
     /// <param name="serializer">Must write the same bytes on each replica.</param>
-    /// <param name="options">Any but the two keys. A delay counts from <see cref="MachineContext.Date"/>.</param>
+    /// <param name="options">
+    /// Any options except <c>Key</c> and <c>IdempotencyKey</c>. A delay counts from <see cref="MachineContext.Date"/>.
+    /// </param>
     /// <exception cref="ArgumentException">An argument is invalid. If the machine does not catch this, its command is rejected.</exception>
     public static void Publish<T>(
         this MachineContext context,
@@ -68,7 +77,10 @@ public static class MachinePublishing
 
     private static ulong Milliseconds(TimeSpan time) => (ulong)Math.Ceiling(time.TotalMilliseconds);
 
-    /// <summary>A message that its queue refuses would hold up all later ones of the machine.</summary>
+    /// <summary>
+    /// Returns why the options are invalid; null if they are valid. This is checked early, because a message that its queue refuses would
+    /// block all later messages of the machine.
+    /// </summary>
     private static string? FindBrokenRule(in PublishOptions options, TimeSpan wait) =>
         options switch
         {

@@ -4,8 +4,13 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
 
-/// <summary>Sends requests to one machine, in one incarnation of the cluster. Safe for concurrent use.</summary>
-/// <remarks>The reply to a batch can be large, so a session keeps only one for each batch in flight.</remarks>
+/// <summary>
+/// Sends requests to one state machine, in one incarnation of the cluster (until it is restored or recovered). Safe for concurrent use.
+/// </summary>
+/// <remarks>
+/// The reply to a batch can be large. So the command session, in which the cluster keeps replies for retries, has only as many slots as
+/// there can be batches in flight.
+/// </remarks>
 internal sealed class MachineSender(PinnedSession source, string name, bool isStale)
     : CommandSender<MachineStatus>(new MachineTarget(source, name, isStale), group: default, MachineBatcher.InFlightMax)
 {

@@ -8,12 +8,12 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// Takes the requests for one machine to the current node of a session: with a call, or directly if the node is in this process. Safe for
-/// concurrent use.
+/// Delivers the requests for one state machine to the current node of a session: by RPC, or directly if the node is in this process. Safe
+/// for concurrent use.
 /// </summary>
 /// <param name="source">The nodes.</param>
-/// <param name="name">The machine. The node finds its group.</param>
-/// <param name="isStale">Whether a replica answers queries from what it has.</param>
+/// <param name="name">The name of the machine. The node finds the Raft group that runs it.</param>
+/// <param name="isStale">Whether a replica answers queries from its own state, which may be out of date.</param>
 internal sealed class MachineTarget(PinnedSession source, string name, bool isStale) : ICommandTarget
 {
     public bool IsRecovering => source.Owner is { IsRecovering: true };

@@ -49,11 +49,15 @@ public sealed class RemoteMachine : IRemoteMachine
         return WriteReplyAsync(Begin(command, CommandTag.Plain, cancellationToken), reply, isStale: false, cancellationToken);
     }
 
-    /// <summary>Executes a command once for its key. A repeat from any client gets the first result, until the key expires.</summary>
+    /// <summary>
+    /// Executes a command once for its idempotency key. A repeat from any client gets the first result, until the key expires.
+    /// </summary>
     /// <param name="command">Copied before this method returns.</param>
     /// <param name="idempotencyKey">A text that is unique among all callers of the machine; null for none.</param>
     /// <param name="cancellationToken">Ends the wait. The command may still take effect.</param>
-    /// <exception cref="WetwareException">As without a key; or <see cref="FailureReason.Conflict"/> if another command has used it.</exception>
+    /// <exception cref="WetwareException">
+    /// The same failures as without a key, or <see cref="FailureReason.Conflict"/> if a different command has used the key.
+    /// </exception>
     [OverloadResolutionPriority(-1)]
     public ValueTask<byte[]> ExecuteAsync(
         ReadOnlySpan<byte> command,
@@ -66,7 +70,9 @@ public sealed class RemoteMachine : IRemoteMachine
     /// <param name="idempotencyKey">A text that is unique among all callers of the machine; null for none.</param>
     /// <param name="version">What the machine sees as <see cref="MachineContext.CommandVersion"/>.</param>
     /// <param name="cancellationToken">Ends the wait. The command may still take effect.</param>
-    /// <exception cref="WetwareException">As without a version; or <see cref="FailureReason.Unavailable"/> until the machine has it.</exception>
+    /// <exception cref="WetwareException">
+    /// The same failures as without a version, or <see cref="FailureReason.Unavailable"/> until the machine has switched to that version.
+    /// </exception>
     [OverloadResolutionPriority(-2)]
     public ValueTask<byte[]> ExecuteAsync(
         ReadOnlySpan<byte> command,
@@ -80,7 +86,7 @@ public sealed class RemoteMachine : IRemoteMachine
     public Task<byte[]> QueryAsync(ReadOnlySpan<byte> query, CancellationToken cancellationToken = default) =>
         AskAsync(_link, Encode(query), cancellationToken);
 
-    /// <summary>Answers a query from what one replica has, which may be behind. It needs no quorum.</summary>
+    /// <summary>Answers a query from the state of one replica, which may be out of date. It needs no quorum.</summary>
     /// <exception cref="WetwareException">The machine is unknown, has stopped or has thrown, or no replica answered.</exception>
     public Task<byte[]> QueryStaleAsync(ReadOnlySpan<byte> query, CancellationToken cancellationToken = default) =>
         AskAsync(_staleLink, Encode(query), cancellationToken);
@@ -93,7 +99,9 @@ public sealed class RemoteMachine : IRemoteMachine
         return WriteReplyAsync(Encode(query), answer, isStale: false, cancellationToken);
     }
 
-    /// <summary>Answers a query from what one replica has, into a buffer. Await the result once, and do not use it again.</summary>
+    /// <summary>
+    /// Answers a query from the possibly outdated state of one replica, into a buffer. Await the result once, and do not use it again.
+    /// </summary>
     /// <inheritdoc cref="QueryStaleAsync" path="/exception"/>
     public ValueTask QueryStalePooledAsync(
         ReadOnlySpan<byte> query,
@@ -124,7 +132,10 @@ public sealed class RemoteMachine : IRemoteMachine
     internal ValueTask<MachineStatus> SendAsync(MachineCall call, bool isStale, CancellationToken cancellationToken) =>
         call.IsIdempotent ? (isStale ? _staleLink : _link).SendAsync(call, cancellationToken) : SubmitAsync(call, cancellationToken);
 
-    /// <summary>Executes a command once for the hash of its key, and tells a repeat from the first. Needs cluster level 5.</summary>
+    /// <summary>
+    /// Executes a command once for the hash of its idempotency key, and reports whether the reply is a replay. Needs cluster level 5 (the
+    /// version of the replicated behaviour).
+    /// </summary>
     internal async Task<(MachineStatus Status, byte[] Reply, bool IsReplayed)> ExecuteOnceAsync(
         ReadOnlyMemory<byte> command,
         UInt128 key,
@@ -139,7 +150,10 @@ public sealed class RemoteMachine : IRemoteMachine
         return ((MachineStatus)(status & ~CommandTag.ReplayMark), reply, status >= CommandTag.ReplayMark);
     }
 
-    /// <summary>Opens a command session for <see cref="ExecuteAtAsync"/>, and returns its number.</summary>
+    /// <summary>
+    /// Opens a command session (the state by which the cluster recognizes retries) for <see cref="ExecuteAtAsync"/>, and returns its
+    /// number.
+    /// </summary>
     internal async Task<ulong> OpenSessionAsync(ulong secret, CancellationToken cancellationToken)
     {
         var call = MachineCall.Of(new(MachineRequestKind.OpenSession, Number: secret));

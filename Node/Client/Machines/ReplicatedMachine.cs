@@ -4,8 +4,9 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Client;
 
 /// <summary>
-/// The base class of a state machine with typed commands. A command that its serializer cannot read fails before it enters the log.
-/// A build that cannot read one that was accepted stops at it. See <see cref="IReplicatedMachine"/> for the rules.
+/// The base class of a state machine with typed commands. A command that its serializer cannot read fails before it enters the log. If a
+/// build cannot read a command that is already in the log, its replica stops at that command. See <see cref="IReplicatedMachine"/> for the
+/// rules.
 /// </summary>
 /// <param name="contract">Its serializers.</param>
 public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContract<TCommand, TQuery, TReply> contract)

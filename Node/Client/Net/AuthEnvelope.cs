@@ -8,8 +8,8 @@ namespace Wetware.Client.Net;
 
 /// <summary>
 /// The challenge of a login and its answer, a signed envelope of domain <c>ww.auth</c> and payload type <c>de ea</c>. A challenge consists
-/// of 32 random bytes, the binding of the connection, the server's peer id and its namespace. So an answer for one server or connection is
-/// invalid for another one that forwarded the challenge.
+/// of 32 random bytes, the connection's channel binding (a hash of both TLS certificates), the server's peer id and its namespace. So an
+/// answer for one server or connection is invalid for another one that forwarded the challenge.
 /// </summary>
 internal static class AuthEnvelope
 {

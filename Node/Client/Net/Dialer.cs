@@ -13,14 +13,17 @@ namespace Wetware.Client.Net;
 internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity Security, TimeSpan Timeout)
 {
     /// <summary>
-    /// Whether code that awaits an answer continues on the thread pool. For programs whose code may block; the loops of a node do not.
+    /// Whether code that awaits an answer continues on the thread pool. Set it for applications, whose code may block. A node's own code
+    /// does not block.
     /// </summary>
     public bool ContinuesElsewhere { get; init; }
 
-    /// <summary>Whether the key is a node's, which asks to be taken as one of the cluster.</summary>
+    /// <summary>Whether the key belongs to a node, which logs in as a peer of the cluster and not as a client.</summary>
     public bool IsPeer { get; init; }
 
-    /// <summary>The release of this side, and the level that other nodes must support.</summary>
+    /// <summary>
+    /// The release of this side, and the cluster level (the version of the replicated behaviour) that other nodes must support.
+    /// </summary>
     public LevelGate Gate { get; init; } = new(Protocol.Release.Current);
 
     /// <summary>Reads a renewed certificate of the key. Called before each connection, and now and then while one is open.</summary>
@@ -32,7 +35,9 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>Finds an open connection to a relay, which is used instead of a new one.</summary>
     public Func<PeerId, RemoteNode?> FindRelay { get; init; } = static _ => null;
 
-    /// <summary>Connects to a peer that has a reservation at this node; null for other peers.</summary>
+    /// <summary>
+    /// Connects to a peer for which this node is the relay, through the peer's relay reservation. Returns null for other peers.
+    /// </summary>
     public Func<PeerId, CancellationToken, Task<Circuit?>> OpenReserved { get; init; } = static (_, _) => Task.FromResult<Circuit?>(null);
 
     /// <summary>Opens the connections in a test cluster; otherwise null.</summary>
@@ -45,7 +50,7 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     public bool Prefers(RemoteNode node) =>
         PreferredServices.Count == 0 || !Protocol.TextList.Read(node.Session.Wire.Local.Absent).Any(PreferredServices.Contains);
 
-    /// <summary>Creates the security for an option.</summary>
+    /// <summary>Returns TLS security, or no security if <paramref name="isInsecure"/> is set.</summary>
     public static IConnectionSecurity NewSecurity(PeerKey key, string ns, bool isInsecure, IAdmission? admission = null) =>
         isInsecure ? new PlainSecurity() : new TlsSecurity(key, ns, TimeProvider.System, admission);
 

@@ -5,8 +5,8 @@ using Wetware.Rpc;
 namespace Wetware.Client.Net;
 
 /// <summary>
-/// A copy of a session from a message, or a new session, that outlives the message. Owns its references. It does not know the capabilities
-/// by name, so a new one needs no change here. Safe for concurrent reads.
+/// A session (the set of capabilities that a login grants), stored so that it outlives the RPC message in which it arrived. Owns its
+/// references. It does not know the capabilities by name, so a new one needs no change here. Safe for concurrent reads.
 /// </summary>
 internal sealed class HeldSession : IDisposable
 {
@@ -27,7 +27,7 @@ internal sealed class HeldSession : IDisposable
     /// <exception cref="RpcException">The session is too large.</exception>
     public static HeldSession From(Session.Reader wire) => Make(message => message.Root.Set(wire.Raw));
 
-    /// <summary>Copies a session from a message, without its executor.</summary>
+    /// <summary>Copies a session from a message, without its executor (the capability that runs programs).</summary>
     /// <exception cref="RpcException">The session is too large.</exception>
     public static HeldSession WithoutExecutor(Session.Reader wire)
     {

@@ -2,7 +2,10 @@ using Wetware.Protocol;
 
 namespace Wetware.Client.Net;
 
-/// <summary>Keeps nodes apart whose releases cannot run at one cluster level. Both ends of a login ask it. Safe for concurrent use.</summary>
+/// <summary>
+/// Refuses a connection between nodes whose releases have no usable cluster level in common. The cluster level is the version of the
+/// replicated behaviour and data format. Both ends of a login make this check. Safe for concurrent use.
+/// </summary>
 /// <param name="own">The release of this side.</param>
 internal sealed class LevelGate(Release own)
 {

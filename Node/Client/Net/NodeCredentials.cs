@@ -7,10 +7,15 @@ namespace Wetware.Client.Net;
 /// <summary>Lets a client with a certificate verify that a node belongs to the same cluster, before it sends any data.</summary>
 internal static class NodeCredentials
 {
-    /// <summary>The number of the latest successions that a node presents. Certificates end long before so many more have passed.</summary>
+    /// <summary>
+    /// The most successions that a node presents. A succession is a signed statement that replaces the key of the certificate authority. A
+    /// certificate expires long before the key has been replaced this often.
+    /// </summary>
     public const int SuccessionsMax = 8;
 
-    /// <summary>Whether the client's authority, or a key before or after it, has certified a peer as a node.</summary>
+    /// <summary>
+    /// Whether the client's certificate authority, or an earlier or later key of that authority, has certified a peer as a node.
+    /// </summary>
     /// <param name="credentials">The node's certificate, then the successions of the authority.</param>
     /// <param name="node">The peer that has proved its id.</param>
     /// <param name="authority">The key that has signed the client's certificate.</param>

@@ -7,8 +7,8 @@ namespace Wetware.Client.Net;
 
 /// <summary>What a node tells each of its clients, so that they can continue when it fails.</summary>
 /// <param name="Leader">The leader that the node knows.</param>
-/// <param name="Leads">Whether that is the node itself.</param>
-/// <param name="LeadsOthers">Whether it leads a placement group.</param>
+/// <param name="Leads">Whether the node itself is the leader.</param>
+/// <param name="LeadsOthers">Whether the node leads a placement group (a shard) other than group 1.</param>
 /// <param name="Clusters">The id of its cluster, then those of the clusters from which that was recovered.</param>
 /// <param name="Nodes">Some nodes of its cluster.</param>
 internal sealed record NodeDirections(
@@ -19,7 +19,7 @@ internal sealed record NodeDirections(
     IReadOnlyList<(Multiaddr Address, PeerId Peer)> Nodes
 )
 {
-    /// <summary>The number of addresses. A client needs only one that is alive.</summary>
+    /// <summary>The maximum number of node addresses. A client needs only one node that is alive.</summary>
     public const int NodesMax = 32;
 
     public static NodeDirections Read(Directions.Reader wire)

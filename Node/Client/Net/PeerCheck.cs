@@ -8,7 +8,7 @@ namespace Wetware.Client.Net;
 /// <param name="protocol">The application protocol, which both sides must select.</param>
 /// <param name="expected">The expected peer; <see cref="PeerId.None"/> for any.</param>
 /// <param name="verified">Checks signatures and validity.</param>
-/// <param name="admission">Asked whether the peer is let in.</param>
+/// <param name="admission">Decides whether the peer may connect.</param>
 internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertificates verified, IAdmission admission)
 {
     /// <summary>The application protocol.</summary>
@@ -29,7 +29,9 @@ internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertif
     /// <summary>The peer that answered instead of the expected one; <see cref="PeerId.None"/> if that was not the reason.</summary>
     public PeerId Other { get; private set; } = PeerId.None;
 
-    /// <summary>Judges a certificate. No authority is involved: it is valid if its peer has signed it.</summary>
+    /// <summary>
+    /// Checks a certificate. No certificate authority is involved: the certificate is valid if the peer's own key has signed it.
+    /// </summary>
     /// <param name="certificate">In DER; empty if there is none.</param>
     /// <param name="hasOthers">Whether more certificates came with it.</param>
     public bool IsBelieved(byte[] certificate, bool hasOthers)

@@ -13,8 +13,8 @@ namespace Wetware.Client.Net;
 internal sealed class RemoteNode : IAsyncDisposable
 {
     /// <summary>
-    /// How long a node may send nothing while calls wait for it. A busy node may take seconds to answer that it is there; a frozen one must
-    /// not hold its callers.
+    /// How long a node may send nothing while calls wait for it. A busy node may take seconds to answer a ping, but a frozen node must not
+    /// block its callers for ever.
     /// </summary>
     private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(10);
 
@@ -55,7 +55,7 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <summary>Whether the connection goes through a relay, because this node cannot reach the peer directly.</summary>
     public bool IsRelayed { get; }
 
-    /// <summary>What the node knew at the login.</summary>
+    /// <summary>What the node reported at the login about its leader and the other nodes.</summary>
     public NodeDirections Directions { get; }
 
     /// <summary>The granted capabilities.</summary>
@@ -146,8 +146,10 @@ internal sealed class RemoteNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Logs in again over the same connection. The new session has its own executor and budget.</summary>
-    /// <param name="request">The account and the part of its rights.</param>
+    /// <summary>
+    /// Logs in again over the same connection. The new session has its own executor (the capability that runs programs) and its own budget.
+    /// </summary>
+    /// <param name="request">The account to log in as, and the subset of its rights that the session gets.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="RpcException">The node refused or was lost.</exception>
     public async Task<HeldSession> NewSessionAsync(SessionRequest request, CancellationToken cancellationToken)
@@ -170,7 +172,7 @@ internal sealed class RemoteNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks the node what it knows now.</summary>
+    /// <summary>Asks the node for its current leader and the other nodes.</summary>
     public async Task<NodeDirections> AskAsync(CancellationToken cancellationToken)
     {
         using var answer = _guide.Directions(cancellationToken);

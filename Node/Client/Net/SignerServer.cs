@@ -14,7 +14,10 @@ internal sealed class SignerServer(PeerKey key, PeerId expected, string ns, Chan
 {
     private int _isUsed;
 
-    /// <summary>The server that has asked in place of the dialed one; none otherwise. Without TLS, nothing else shows it.</summary>
+    /// <summary>
+    /// The server that the challenge named, if it differs from the dialed one; none otherwise. Without TLS, nothing else reveals that
+    /// another peer has answered.
+    /// </summary>
     public PeerId Other { get; private set; }
 
     public ValueTask SignAsync(CallContext<Signer.SignParams.Reader, Signer.SignResults.Builder> call)

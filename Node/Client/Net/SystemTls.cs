@@ -77,7 +77,7 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
             DisableCertificateDownloads = true,
         };
 
-    /// <summary>Ignores the platform's result: a certificate is valid if its peer has signed it.</summary>
+    /// <summary>Ignores the platform's validation: a certificate is valid if the peer's own key has signed it.</summary>
     private static bool IsBelieved(X509Certificate? certificate, X509Chain? chain, PeerCheck check)
     {
         var der = certificate?.GetRawCertData() ?? [];
@@ -86,7 +86,7 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
 
     private static void Finish(SslStream stream, PeerCheck check)
     {
-        // A platform need not ask for the validation of a resumed session.
+        // The platform may skip the validation callback for a resumed TLS session, so the certificate is checked here.
         if (check.Peer.IsNone)
         {
             _ = IsBelieved(stream.RemoteCertificate, chain: null, check);

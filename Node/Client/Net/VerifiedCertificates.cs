@@ -10,7 +10,10 @@ namespace Wetware.Client.Net;
 /// </summary>
 internal sealed class VerifiedCertificates(TimeProvider clock, CryptoProvider provider)
 {
-    /// <summary>Certificates that are remembered. A further one evicts the least recently used, so strangers cannot add memory.</summary>
+    /// <summary>
+    /// The maximum number of cached certificates. A further one evicts the least recently used, so unauthenticated peers cannot make the
+    /// cache grow.
+    /// </summary>
     private const int CountMax = 128;
 
     private readonly Lock _lock = new();

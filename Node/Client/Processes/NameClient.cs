@@ -4,8 +4,9 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// The global registry of processes. A name is unique within its environment, and ends with its process. The empty environment is
-/// <c>default</c>. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if it is refused, or without a majority.
+/// The cluster-wide registry of process names. A name is unique within its environment (a namespace for names), and is removed when its
+/// process ends. The empty environment is <c>default</c>. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if it
+/// is refused, or without a majority.
 /// </summary>
 public sealed class NameClient
 {

@@ -16,10 +16,12 @@ namespace Wetware.Client;
 public sealed class ProcessClient
 #pragma warning restore CA1001
 {
-    /// <summary>Bytes from which on bytecode is sent alone. A node closes a connection that makes it hold too much.</summary>
+    /// <summary>
+    /// Bytecode of at least this size is sent one call at a time, because a node closes a connection that makes it buffer too much.
+    /// </summary>
     private const int LargeBytes = 8 << 20;
 
-    /// <summary>How often a large one is sent if the node has no room for it.</summary>
+    /// <summary>How often large bytecode is sent if the node answers that it is overloaded.</summary>
     private const int AttemptsMax = 5;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
@@ -146,7 +148,7 @@ public sealed class ProcessClient
             cancellationToken
         );
 
-    /// <summary>Leaves bytecode with the node.</summary>
+    /// <summary>Stores bytecode in the node's cache.</summary>
     /// <returns>The id with which it can be started.</returns>
     public Task<Cid> PutAsync(ReadOnlyMemory<byte> bytecode, CancellationToken cancellationToken = default) =>
         WithPermitAsync(
@@ -172,7 +174,7 @@ public sealed class ProcessClient
             cancellationToken
         );
 
-    /// <summary>Makes a call with bytecode. Large ones wait for each other.</summary>
+    /// <summary>Makes a call that carries bytecode. Calls with large bytecode run one at a time.</summary>
     private async Task<T> WithPermitAsync<T>(int bytes, Func<Task<T>> call, CancellationToken cancellationToken)
     {
         if (bytes < LargeBytes)

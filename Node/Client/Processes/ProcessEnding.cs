@@ -9,6 +9,6 @@ public enum ProcessEnding
     /// <summary>It executed an invalid operation of WebAssembly, or reached a limit.</summary>
     Trapped,
 
-    /// <summary>From outside.</summary>
+    /// <summary>It was killed from outside.</summary>
     Killed,
 }

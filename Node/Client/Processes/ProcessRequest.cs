@@ -4,7 +4,7 @@ namespace Wetware.Client;
 /// <param name="Arguments">Its arguments. The content id of its bytecode precedes them.</param>
 public sealed record ProcessRequest(params IReadOnlyList<string> Arguments)
 {
-    /// <summary>Its environment.</summary>
+    /// <summary>Its environment variables.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>The name of the engine, such as <c>managed</c>; empty for the default of the node.</summary>

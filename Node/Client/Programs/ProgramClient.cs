@@ -5,8 +5,9 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Detached programs, which outlive their starter. The cluster stores them, and its nodes keep them running. An account sees its own, and
-/// an operator all. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if it is refused, or without a majority.
+/// Detached programs, which outlive their starter. The cluster stores them, and its nodes keep them running. An account sees its own
+/// programs, and an operator sees all. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if it is refused, or
+/// without a majority.
 /// </summary>
 public sealed class ProgramClient
 {
@@ -16,7 +17,10 @@ public sealed class ProgramClient
 
     internal ProgramClient(ISessionSource source) => _source = source;
 
-    /// <summary>Stores a program, and pins its module. It does nothing if the same one exists; another with its name is a conflict.</summary>
+    /// <summary>
+    /// Stores a program, and pins the blob with its module. Does nothing if an identical program exists. Fails as a conflict if a different
+    /// program has the name.
+    /// </summary>
     /// <param name="spec">The program.</param>
     /// <param name="bytecode">Its module; empty for <see cref="ProgramSpec.Module"/>.</param>
     /// <param name="cancellationToken">Stops waiting. The program may have been stored.</param>
@@ -62,7 +66,9 @@ public sealed class ProgramClient
     public Task<ProgramStatus> WhenStartedAsync(string name, CancellationToken cancellationToken = default) =>
         WhenStartedAsync(name, awaitsNodes: true, cancellationToken);
 
-    /// <summary>The same, but it can fail at once if no node for the program is up.</summary>
+    /// <summary>
+    /// Waits until no instance is pending. Unless <paramref name="awaitsNodes"/> is set, it fails at once if no node for the program is up.
+    /// </summary>
     internal async Task<ProgramStatus> WhenStartedAsync(string name, bool awaitsNodes, CancellationToken cancellationToken)
     {
         var retry = new Retry(s_pause) { DelayMax = 4 * s_pause, Timeout = _source.OutageMax };

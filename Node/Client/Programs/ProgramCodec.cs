@@ -5,7 +5,10 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Client;
 
-/// <summary>Encodes and decodes detached programs. A number that is out of range stays so, for the node to refuse.</summary>
+/// <summary>
+/// Encodes and decodes detached programs. A number that is out of range is encoded as one that is still out of range, so that the node
+/// refuses it.
+/// </summary>
 internal static class ProgramCodec
 {
     public static void Write(ProgramService.Spec.Builder wire, ProgramSpec spec)

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Client;
 
-/// <summary>One copy of a detached program, as its node has last reported it.</summary>
+/// <summary>One instance of a detached program (a program that the cluster keeps running), as its node has last reported it.</summary>
 public sealed record ProgramInstance
 {
     /// <summary>Its number below <see cref="ProgramSpec.Count"/>; 0 without a count.</summary>
@@ -20,7 +20,10 @@ public sealed record ProgramInstance
     /// <summary>Its current or last process.</summary>
     public ProcessAddress Process { get; init; }
 
-    /// <summary>Greater than that of each earlier holder of its lock; 0 without a count.</summary>
+    /// <summary>
+    /// The fencing token of the instance's lock, which is greater than that of each earlier holder; 0 if the program has no count, and so
+    /// no locks.
+    /// </summary>
     public ulong FencingToken { get; init; }
 
     /// <summary>Its starts after the first, since the last update.</summary>
@@ -35,10 +38,10 @@ public sealed record ProgramInstance
     /// <summary>The revision of the specification that it runs.</summary>
     internal ulong Revision { get; init; }
 
-    /// <summary>Short runs and failed starts in a row.</summary>
+    /// <summary>The number of consecutive short runs and failed starts.</summary>
     internal int Failures { get; init; }
 
-    /// <summary>Whether its last end was another than an exit with code 0. A long run clears it.</summary>
+    /// <summary>Whether its last run ended in any other way than an exit with code 0. A long run clears it.</summary>
     internal bool HasFailed { get; init; }
 
     /// <summary>Whether it is pending because no node that may run it is up.</summary>

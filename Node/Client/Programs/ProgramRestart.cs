@@ -1,6 +1,8 @@
 namespace Wetware.Client;
 
-/// <summary>When a detached program that has ended starts again. The numbers are those of the schema.</summary>
+/// <summary>
+/// When a detached program (one that the cluster keeps running) starts again after it has ended. The numbers are those of the schema.
+/// </summary>
 public enum ProgramRestart
 {
     /// <summary>After each end.</summary>

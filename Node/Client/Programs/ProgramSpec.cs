@@ -2,7 +2,10 @@ using Wetware.Core.Multiformats;
 
 namespace Wetware.Client;
 
-/// <summary>The specification of a detached program. Without a node, a query and a count, it runs on the node of the session.</summary>
+/// <summary>
+/// The specification of a detached program, which the cluster stores and keeps running. Without a node, a query and a count, it runs on the
+/// node of the session.
+/// </summary>
 /// <param name="Name">Unique in the cluster: up to 200 bytes without spaces, in parts between slashes.</param>
 public sealed record ProgramSpec(string Name)
 {
@@ -12,10 +15,15 @@ public sealed record ProgramSpec(string Name)
     /// <summary>Its arguments. The id of its module precedes them.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>Its environment. The node adds <c>WW_PROGRAM</c>, <c>WW_NODE</c>, <c>WW_INSTANCE</c> and <c>WW_FENCING_TOKEN</c>.</summary>
+    /// <summary>
+    /// Its environment variables. The node adds <c>WW_PROGRAM</c>, <c>WW_NODE</c>, <c>WW_INSTANCE</c> and <c>WW_FENCING_TOKEN</c>.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>Its services, as in a policy: <c>pubsub</c>, <c>queues.publish=orders/*</c> or <c>all</c>. Its owner's rights bound them.</summary>
+    /// <summary>
+    /// Its services, as in a policy: <c>pubsub</c>, <c>queues.publish=orders/*</c> or <c>all</c>. The program never gets more than its
+    /// owner's rights.
+    /// </summary>
     public IReadOnlyList<string> Grants { get; init; } = [];
 
     /// <summary>The name or peer id of its only node; empty for none.</summary>
@@ -36,7 +44,10 @@ public sealed record ProgramSpec(string Name)
     /// <summary>The size limit of each instance's private folder <c>/data</c>; 0 for no folder. A folder stays on its node.</summary>
     public long FolderBytes { get; init; }
 
-    /// <summary>The path below its node that holds its process; empty for none. With a count above 1, the index is appended.</summary>
+    /// <summary>
+    /// The path of an anchor (a named slot in the node's memory) in which the node stores the process; empty for none. With a count above
+    /// 1, the index is appended.
+    /// </summary>
     public string Anchor { get; init; } = "";
 
     /// <inheritdoc cref="ProcessRequest.Engine"/>

@@ -1,6 +1,8 @@
 namespace Wetware.Client;
 
-/// <summary>The state of an instance of a detached program. The numbers are those of the schema.</summary>
+/// <summary>
+/// The state of an instance of a detached program (one that the cluster keeps running). The numbers are those of the schema.
+/// </summary>
 public enum ProgramState
 {
     /// <summary>It waits for a node, or is starting.</summary>

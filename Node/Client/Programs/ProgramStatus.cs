@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Client;
 
-/// <summary>A detached program and its instances.</summary>
+/// <summary>A detached program (one that the cluster keeps running) and its instances.</summary>
 /// <param name="Spec">Its specification.</param>
 /// <param name="Owner">The account whose rights and quotas apply to it.</param>
 /// <param name="Revision">Grows with each update.</param>

@@ -16,7 +16,8 @@ public sealed record ConsumeOptions
     public TimeSpan Visibility { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The number of messages that are leased at the same time, 1 to 1,024. Messages that have not been handed out wait in this process.
+    /// The number of messages that are leased at the same time, 1 to 1,024. Messages that the consumer has not yet received wait in this
+    /// process.
     /// </summary>
     public int Prefetch { get; init; } = 8;
 
@@ -27,16 +28,20 @@ public sealed record ConsumeOptions
     public Action<WetwareException>? OnDamaged { get; init; }
 
     /// <summary>
-    /// Called for each message that the consumer skips: with a <see cref="MessageException"/> if its payload is not a valid value, and for
-    /// a damaged one unless there is <see cref="OnDamaged"/>. By default, each goes to the logger of the node or host, or without one to
-    /// standard error. If the callback throws, the sequence ends with its exception.
+    /// Called for each message that the consumer skips. If the payload is not a valid value, the argument is a
+    /// <see cref="MessageException"/>. A damaged message is reported here too, unless <see cref="OnDamaged"/> is set. By default, each
+    /// error goes to the logger of the node or the .NET host, or to standard error if there is no logger. If the callback throws, the
+    /// sequence ends with its exception.
     /// </summary>
     public Action<WetwareException>? OnError { get; init; }
 
-    /// <summary>What else the consumer holds when it leases.</summary>
+    /// <summary>Tells the queue whether the consumer holds other messages when it leases.</summary>
     internal LeaseSharing Sharing { get; init; } = LeaseSharing.Batch;
 
-    /// <summary>Says before each lease how many more messages the consumer takes, so that it gives none back; null for all.</summary>
+    /// <summary>
+    /// Returns how many more messages the consumer will take. It is called before each lease, so that no surplus is leased. Null for no
+    /// limit.
+    /// </summary>
     internal Func<ulong>? Wanted { get; init; }
 
     /// <summary>The number of messages to lease now.</summary>

@@ -11,7 +11,9 @@ namespace Wetware.Client;
 /// </param>
 public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSerializer<T>, IReplySerializer
 {
-    /// <summary>Null unless the values are objects, each of which is written as its own type.</summary>
+    /// <summary>
+    /// The cached serializers for declared reply types. Null unless T is object, in which case each value is written as its runtime type.
+    /// </summary>
     private readonly ConcurrentDictionary<Type, object>? _replies = typeof(T) == typeof(object) ? new() : null;
 
     internal bool AllowsNull { get; init; }
@@ -29,7 +31,7 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException)
         {
-            // An abstract type without its discriminator counts as not supported.
+            // System.Text.Json throws NotSupportedException for an abstract type without its discriminator. That is a bad payload too.
             throw new FormatException(failure.Message, failure);
         }
     }

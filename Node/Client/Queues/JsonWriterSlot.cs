@@ -10,7 +10,7 @@ namespace Wetware.Client;
 [SuppressMessage("Design", "CA1001", Justification = "The disposal of a writer only flushes it.")]
 internal sealed class JsonWriterSlot
 {
-    /// <summary>The output while it is idle, so that it keeps no buffer of a caller.</summary>
+    /// <summary>The writer's output while it is idle, so that it keeps no caller's buffer alive.</summary>
     private readonly ArrayBufferWriter<byte> _nowhere = new();
     private readonly Utf8JsonWriter _writer;
 

@@ -51,10 +51,10 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>How the program has ended the lease. If that call has failed, the cluster may not know of it.</summary>
     public LeaseState State { get; private set; }
 
-    /// <summary>The message.</summary>
+    /// <summary>The payload of the message.</summary>
     public ReadOnlyMemory<byte> Payload { get; private set; }
 
-    /// <summary>What its publisher said about it.</summary>
+    /// <summary>The headers that the publisher gave the message.</summary>
     /// <exception cref="WetwareException">They are malformed. Only nodes of earlier versions have accepted such a message.</exception>
     public IReadOnlyDictionary<string, string> Headers => _headers ??= QueueFailures.Headers(_encodedHeaders);
 
@@ -67,7 +67,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>The number of the attempt. The first is 1.</summary>
     public uint Attempts { get; private set; }
 
-    /// <summary>How often the message was leased, with this lease and with those that were no attempts.</summary>
+    /// <summary>
+    /// How often the message was leased, including this lease, and including leases that were given back without counting as an attempt.
+    /// </summary>
     public uint Deliveries => _token.Lease;
 
     /// <summary>Cancelled when the lease is lost. Another consumer may then have the message, so stop working on it.</summary>
@@ -87,7 +89,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         }
     }
 
-    /// <summary>The queue in the incarnation that has granted the lease.</summary>
+    /// <summary>The queue binding that granted the lease. It is valid until the cluster is restored or recovered.</summary>
     internal QueueBinding Binding =>
         _binding
         ?? throw new InvalidOperationException("a constructed message has no queue in a cluster; use QueueName and fakes of the clients");
@@ -101,7 +103,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
 
     internal SessionOwner? Owner => Binding.Commands.Session.Owner;
 
-    /// <summary>Whether the lease is lost, even if no renewal has noticed it yet.</summary>
+    /// <summary>
+    /// Whether the lease is lost. After a restore or recovery of the cluster, it is true even if no renewal has noticed that yet.
+    /// </summary>
     internal bool IsLost => _isLost || Binding.Commands.Session.HasEnded;
 
     /// <inheritdoc cref="LeasedMessage.IsAlone"/>
@@ -110,7 +114,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>Whether a command that ends the lease has been sent.</summary>
     internal bool IsSettled => State != LeaseState.Held;
 
-    /// <summary>Made on demand, because most holders never ask.</summary>
+    /// <summary>The source of the Lost token. It is created on demand, because most holders never ask for the token.</summary>
     private CancellationTokenSource LostSource => LazyInitializer.EnsureInitialized(ref _lost, static () => new());
 
     /// <summary>Ends the lease and removes the message from the queue, because the work is done.</summary>
@@ -159,7 +163,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         return SettleAsync(Nack(delay) with { Error = ConsumerErrors.Shorten(error) }, cancellationToken).Preserve();
     }
 
-    /// <summary>Asks where and why the message has died, for the consumer of a dead-letter queue.</summary>
+    /// <summary>Asks in which queue and why the message used up its attempts. This is for the consumer of a dead-letter queue.</summary>
     /// <returns>Null if it has not come from another queue, or is gone.</returns>
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
     public async Task<DeadLetter?> GetDeadLetterAsync(CancellationToken cancellationToken = default)
@@ -197,7 +201,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
             new MessageException(this, FailureReason.Failed, "it is still leased long after its loop has ended; ack or dispose each lease")
         );
 
-    /// <summary>Becomes a new lease. Nothing may use the former one any more.</summary>
+    /// <summary>Reuses this object for a new lease. Nothing may use the former lease any more.</summary>
     internal void Begin(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message)
     {
         (_binding, _renewer, _token) = (binding, renewer, message.Token);

@@ -3,7 +3,7 @@ namespace Wetware.Client;
 /// <summary>How a program has ended a lease.</summary>
 public enum LeaseState
 {
-    /// <summary>Not yet.</summary>
+    /// <summary>The lease has not been ended yet.</summary>
     Held,
 
     /// <summary>The work is done.</summary>

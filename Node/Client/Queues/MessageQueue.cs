@@ -13,13 +13,16 @@ namespace Wetware.Client;
 /// </remarks>
 public sealed class MessageQueue : IMessageQueue
 {
-    /// <summary>How long to wait for a message at a node before its quorum is checked.</summary>
+    /// <summary>How long a consumer waits at a node for a message, before it checks that the node still has a quorum.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(10);
 
-    /// <summary>The same for further consumers. One check is enough for the client to leave the node, or to find a message.</summary>
+    /// <summary>
+    /// The same wait for further consumers of this handle, while one consumer uses the shorter wait. That one's check is enough to leave a
+    /// node without a quorum, or to find a message.
+    /// </summary>
     private static readonly TimeSpan s_longWait = TimeSpan.FromSeconds(60);
 
-    /// <summary>How long to wait after a node has refused to wait.</summary>
+    /// <summary>The pause after a wait for messages has failed with a transient error.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
     private readonly QueueCommands _commands;
     private volatile QueueBinding _binding;
@@ -34,7 +37,10 @@ public sealed class MessageQueue : IMessageQueue
         _binding = new QueueBinding(this, pinned, id);
     }
 
-    /// <summary>A handle from the cache. Another client may have deleted its queue before, so its first use creates that again.</summary>
+    /// <summary>
+    /// Creates a handle from the cache of opened queues. Another client may have deleted the queue since; the handle's first use then
+    /// creates the queue again.
+    /// </summary>
     internal MessageQueue(OpenedQueue cached)
     {
         var first = cached.Queue;
@@ -48,10 +54,10 @@ public sealed class MessageQueue : IMessageQueue
     /// <summary>Its name.</summary>
     public string Name { get; }
 
-    /// <summary>Its number in commands.</summary>
+    /// <summary>The id by which commands refer to the queue.</summary>
     public QueueId Id => _binding.Id;
 
-    /// <summary>Its placement group, as far as this client knows. Only a split changes it.</summary>
+    /// <summary>Its placement group (shard), as far as this client knows. Only a split of the group changes it.</summary>
     public GroupId Group => Id.Group;
 
     /// <summary>The options of the queue when this handle was opened.</summary>
@@ -65,7 +71,9 @@ public sealed class MessageQueue : IMessageQueue
 
     internal QueueCommands Commands => _commands;
 
-    /// <summary>The queue in the incarnation of its last use.</summary>
+    /// <summary>
+    /// The queue's binding at its last use. A binding is valid for one incarnation of the cluster; a restore or recovery starts a new one.
+    /// </summary>
     internal QueueBinding Binding => _binding;
 
     /// <summary>Whether it was opened from the cache, and not used since.</summary>
@@ -149,14 +157,14 @@ public sealed class MessageQueue : IMessageQueue
         );
 
     /// <summary>
-    /// Removes all messages that were published before this call, whatever their state. Consumers lose their leases on them. The keys stay
-    /// known, so messages with these keys remain duplicates.
+    /// Removes all messages that were published before this call, whatever their state. Consumers lose their leases on them. Their
+    /// deduplication keys stay known, so messages with these keys remain duplicates.
     /// </summary>
     /// <returns>The number of removed messages.</returns>
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered. Some messages may have been removed.</exception>
     public Task<long> PurgeAsync(CancellationToken cancellationToken = default) => PurgeAsync(progress: null, cancellationToken);
 
-    /// <summary>Purges, and tells the number of messages that each command has removed.</summary>
+    /// <summary>Purges the queue, and reports the number of messages that each command has removed.</summary>
     internal async Task<long> PurgeAsync(Action<long>? progress, CancellationToken cancellationToken)
     {
         var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
@@ -169,7 +177,8 @@ public sealed class MessageQueue : IMessageQueue
     /// <summary>Removes one message in any state, without reading it. So it also removes a damaged one.</summary>
     /// <returns>Whether the message existed.</returns>
     /// <exception cref="WetwareException">
-    /// The queue was deleted, no quorum answered, or the cluster has level 1 and the queue has an older message.
+    /// The queue was deleted, no quorum answered, or the cluster is at level 1 (the oldest version of the replicated behaviour) and the
+    /// queue has an older message.
     /// </exception>
     public async Task<bool> RemoveAsync(ulong offset, CancellationToken cancellationToken = default)
     {
@@ -250,7 +259,9 @@ public sealed class MessageQueue : IMessageQueue
         FollowInAsync(binding: null, start, onSkipped: null, cancellationToken);
 
     /// <summary>Follows the queue, and tells which messages were removed before the reader reached them.</summary>
-    /// <param name="start">The first message. From the oldest one, which is also offset 0, those before it do not count as skipped.</param>
+    /// <param name="start">
+    /// The first message. If it is the oldest message or offset 0, messages that were removed earlier do not count as skipped.
+    /// </param>
     /// <param name="onSkipped">Called before the next message. If it throws, the sequence ends with its exception.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
     /// <inheritdoc cref="FollowAsync(QueuePosition, CancellationToken)" path="/exception"/>
@@ -368,7 +379,9 @@ public sealed class MessageQueue : IMessageQueue
     public async Task<ulong> OffsetOfAsync(QueuePosition start, CancellationToken cancellationToken = default) =>
         await OffsetInAsync(await BindAsync(cancellationToken).ConfigureAwait(false), start, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>The restores and recoveries of the queue, which tell whether a stored offset still means the same message.</summary>
+    /// <summary>
+    /// Returns the queue's history of restores and recoveries, which tells whether a stored offset still means the same message.
+    /// </summary>
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
     public async Task<QueueRecovery> GetRecoveryAsync(CancellationToken cancellationToken = default)
     {
@@ -379,12 +392,16 @@ public sealed class MessageQueue : IMessageQueue
     }
 
     /// <summary>
-    /// Fails if a reader has passed messages that a recovery has lost since its last page. Returns the count for its next one.
+    /// Throws if a recovery since the reader's last page has lost messages that the reader has already passed. Returns the number of
+    /// recoveries, to pass in with the next page.
     /// </summary>
     internal uint RequireResumable(QueueRecovery recovery, ulong next, uint? count) =>
         recovery.CanResume(next, count ?? recovery.Count) ? recovery.Count : throw OffsetsReused(recovery);
 
-    /// <summary>An offset beyond the end of a recovered queue is from before. To wait for it would skip the new messages.</summary>
+    /// <summary>
+    /// Whether an offset lies beyond the end of a recovered queue, and so stems from before the recovery. Waiting for that offset would
+    /// skip the new messages.
+    /// </summary>
     private async Task<bool> IsLostAsync(QueueBinding binding, QueueRecovery recovery, ulong offset, CancellationToken cancellationToken) =>
         recovery.Count > 0 && offset > (await StatsAsync(binding, cancellationToken).ConfigureAwait(false)).Accepted;
 
@@ -421,7 +438,7 @@ public sealed class MessageQueue : IMessageQueue
     /// message is nacked with a backoff. The consumer goes on after that, after a lost lease, and through outages.
     /// </summary>
     /// <param name="handler">Runs on the thread pool. Its token is cancelled when the lease is lost, or the drain times out.</param>
-    /// <param name="options">How; the defaults if null.</param>
+    /// <param name="options">How messages are processed; the defaults if null.</param>
     /// <param name="cancellationToken">Drains the consumer: no more handlers start, and the task completes after the running ones.</param>
     /// <exception cref="WetwareException">The queue was deleted, or the session may not consume it.</exception>
     public Task ProcessAsync(
@@ -435,7 +452,7 @@ public sealed class MessageQueue : IMessageQueue
     /// cref="ProcessAsync"/>. Leaving the loop returns the messages that were leased but not handed out. Waiting for a message writes
     /// nothing to the log.
     /// </summary>
-    /// <param name="options">How; the defaults if null.</param>
+    /// <param name="options">How messages are leased; the defaults if null.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="WetwareException">No quorum answered for a minute, or the session does not include the queues.</exception>
     public async IAsyncEnumerable<Lease> ConsumeAsync(
@@ -476,10 +493,10 @@ public sealed class MessageQueue : IMessageQueue
         : _binding is { Commands.Session.HasEnded: false } binding ? new(binding)
         : new(RebindAsync(cancellationToken));
 
-    /// <summary>Learns that a command has found the queue.</summary>
+    /// <summary>Records that a command has found the queue, so that a handle from the cache needs no lookup.</summary>
     internal void Confirm()
     {
-        // All publishers share this field, so each write would take its cache line from the others.
+        // Write only if needed: all publishers read this field, and each write would invalidate their cache line.
         if (_unconfirmed is not null)
         {
             _unconfirmed = null;
@@ -590,7 +607,8 @@ public sealed class MessageQueue : IMessageQueue
         }
         catch (WetwareException failure) when (failure is { IsTransient: true, InnerException: not TimeoutException })
         {
-            // The next command waits for a quorum, or reports that there is none. After a timeout, that would take as long again.
+            // The next command waits for a quorum, or reports that there is none. A timeout is not caught here, because that command would
+            // wait just as long again.
             await new Retry(s_pause).DelayAsync(cancellationToken).ConfigureAwait(false);
         }
     }

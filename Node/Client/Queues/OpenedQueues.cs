@@ -3,16 +3,19 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>A cache of the queues that a program opens again and again, in one incarnation. Safe for concurrent use.</summary>
+/// <summary>
+/// A cache of the queues that a program opens again and again. It is valid until the cluster is restored or recovered. Safe for concurrent
+/// use.
+/// </summary>
 internal sealed class OpenedQueues(TimeProvider time)
 {
     /// <summary>Lookups before a queue is served from the cache. A program that opens it rarely gains nothing from a stale answer.</summary>
     public const int LookupsMin = 8;
 
-    /// <summary>Queues at which the cache starts empty again.</summary>
+    /// <summary>When the cache holds this many queues, it is cleared.</summary>
     private const int QueuesMax = 4_096;
 
-    /// <summary>How long an opening can miss what another client has done to the queue.</summary>
+    /// <summary>How long a cache entry is used. For this long, opening a queue can miss another client's change to it.</summary>
     private static readonly TimeSpan s_timeToLive = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, OpenedQueue> _queues = new(StringComparer.Ordinal);
@@ -27,7 +30,9 @@ internal sealed class OpenedQueues(TimeProvider time)
             ? new MessageQueue(cached)
             : null;
 
-    /// <summary>Learns that the cluster has a queue. A count that a race loses only costs another lookup.</summary>
+    /// <summary>
+    /// Records that a lookup has found a queue. If a race loses an increment of the count, that only costs another lookup.
+    /// </summary>
     public void Add(QueueClient client, MessageQueue queue, bool opensByDefault = false)
     {
         if (!_queues.TryGetValue(queue.Name, out var cached) || cached.Queue.Id != queue.Id || cached.Queue.Options != queue.Options)
@@ -47,7 +52,7 @@ internal sealed class OpenedQueues(TimeProvider time)
         cached.SeenAt = time.GetTimestamp();
     }
 
-    /// <summary>Learns that this client has changed or deleted a queue.</summary>
+    /// <summary>Removes a queue from the cache, because this client has changed or deleted it.</summary>
     public void Remove(string name, bool isDeleted)
     {
         if (_queues.TryRemove(name, out var cached))

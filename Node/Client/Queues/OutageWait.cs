@@ -4,18 +4,20 @@ using Wetware.Core.Threading;
 namespace Wetware.Client;
 
 /// <summary>Lets a watch wait through outages of any length, and reports each of them once. Not safe for concurrent use.</summary>
-/// <param name="watch">What waits, for the report.</param>
-/// <param name="owner">The node or client, which logs the report. Its end ends the wait.</param>
+/// <param name="watch">The name of the watch in the report.</param>
+/// <param name="owner">The node or client, which logs the report. The wait ends when that node or client ends.</param>
 internal sealed class OutageWait(string watch, SessionOwner? owner)
 {
     // Null while the cluster answers.
     private Retry? _retry;
 
-    /// <summary>Makes one read, or with a wait, as many as it takes.</summary>
+    /// <summary>
+    /// Calls <paramref name="read"/> once if <paramref name="wait"/> is null. Otherwise, repeats it through outages until it succeeds.
+    /// </summary>
     public static Task<T> ReadAsync<T>(OutageWait? wait, Func<Task<T>> read, CancellationToken stop) =>
         wait is null ? read() : wait.RepeatAsync(read, stop);
 
-    /// <summary>Whether a later attempt can succeed.</summary>
+    /// <summary>Whether the failure is an outage that can be waited out.</summary>
     public bool Covers(WetwareException failure) =>
         QueueProcessor.IsOutage(failure) && !IncarnationException.HasCaused(failure) && owner?.EndReason is null;
 
@@ -33,7 +35,7 @@ internal sealed class OutageWait(string watch, SessionOwner? owner)
         stop.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Learns that the cluster has answered.</summary>
+    /// <summary>Records that the cluster has answered, so that the next outage is reported again.</summary>
     public void End() => _retry = null;
 
     private async Task<T> RepeatAsync<T>(Func<Task<T>> read, CancellationToken stop)

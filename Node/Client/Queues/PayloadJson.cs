@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Wetware.Client;
 
-/// <summary>The JSON of an application's declared queues and machines. Safe for concurrent use.</summary>
+/// <summary>The JSON settings for an application's declared queues and state machines. Safe for concurrent use.</summary>
 internal sealed class PayloadJson
 {
     private const string Reflects = "It is used only if the application has left reflection on.";
@@ -57,8 +57,8 @@ internal sealed class PayloadJson
     }
 
     /// <summary>
-    /// Refuses a missing constructor parameter that would be null against its type. <c>RespectRequiredConstructorParameters</c> would
-    /// allocate 64 bytes for each object.
+    /// Refuses JSON that omits a constructor parameter of a non-nullable reference type. <c>RespectRequiredConstructorParameters</c> would
+    /// do that too, but allocates 64 bytes for each object.
     /// </summary>
     private static void RequireReferences(JsonTypeInfo type)
     {
@@ -83,7 +83,10 @@ internal sealed class PayloadJson
         property
             is { Get: not null, PropertyType.IsValueType: false, AssociatedParameter: { IsNullable: false, IsMemberInitializer: false } };
 
-    /// <summary>Reads a property like <c>Items { get; } = []</c>. A computed one gives a new object each time, and stays unread.</summary>
+    /// <summary>
+    /// Makes deserialization fill get-only collections such as <c>Items { get; } = []</c>. A computed property returns a new object each
+    /// time, and is left out.
+    /// </summary>
     private static void FillCollections(JsonTypeInfo type)
     {
         object? sample = null;

@@ -31,7 +31,7 @@ public readonly record struct PublishOptions
 
     /// <summary>
     /// The group of the message; none if null. The messages of a group are delivered one after another in the order of their publication:
-    /// the next one when the first is acked, has expired or is dead. Other groups are not held up. Such a message has no delay.
+    /// each one only when the one before it is acked, has expired or is dead. Other groups are not held up. Such a message has no delay.
     /// </summary>
     public string? Group { get; init; }
 
@@ -39,8 +39,9 @@ public readonly record struct PublishOptions
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     /// <summary>
-    /// A unique text of 1 to 255 characters; null for none. For an hour, a repeat with it from any process has no effect, and gets the first
-    /// result. Another request with it fails as a conflict. Needs cluster level 5.
+    /// An idempotency key: a unique text of 1 to 255 characters; null for none. For an hour, a repeat of the request with this key, from
+    /// any process, has no effect and gets the first result. A different request with the same key fails as a conflict. Needs cluster level
+    /// 5 (the version of the replicated behaviour).
     /// </summary>
     public string? IdempotencyKey { get; init; }
 }

@@ -68,8 +68,8 @@ internal static class Publishing
         var id = binding.Id;
         for (var i = 0; i < payloads.Count; i++)
         {
-            // Beside keeps the messages together during a split. Without results the caller would not notice a message that is left
-            // out, so each is then required.
+            // Beside gives all messages the same shard, even if a split moves the queue meanwhile. A caller that wants no results would not
+            // notice a skipped message, so each message is then marked as required.
             command.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id) with { IsRequired = results.IsEmpty });
         }
 
@@ -80,7 +80,7 @@ internal static class Publishing
         }
     }
 
-    /// <summary>Submits a transaction of messages, and returns it and the owner of its payload to their pools.</summary>
+    /// <summary>Submits a transaction of messages. Then returns the command and the payload's buffer to their pools.</summary>
     /// <returns>The result of the last message.</returns>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private static async ValueTask<PublishResult> SendAsync(

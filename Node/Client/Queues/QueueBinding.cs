@@ -2,20 +2,23 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>A queue in one incarnation of its cluster. Leases and offsets are valid only with the binding that has returned them.</summary>
+/// <summary>
+/// A queue in one incarnation of its cluster; a restore or recovery starts a new incarnation. Leases and offsets are valid only with the
+/// binding that has returned them.
+/// </summary>
 /// <param name="queue">The handle.</param>
 /// <param name="commands">The commands of the incarnation.</param>
 /// <param name="id">The number of the queue there.</param>
 internal sealed class QueueBinding(MessageQueue queue, PinnedCommands commands, QueueId id)
 {
-    /// <summary>The last group whose telemetry has been told the name of the queue.</summary>
+    /// <summary>The last placement group whose telemetry has been told the name of the queue.</summary>
     private ulong _namedIn = ulong.MaxValue;
 
     public MessageQueue Queue => queue;
 
     public PinnedCommands Commands => commands;
 
-    /// <summary>The number of the queue, in its placement group as far as this client knows.</summary>
+    /// <summary>The id of the queue, with its placement group (shard) as far as this client knows.</summary>
     public QueueId Id
     {
         get

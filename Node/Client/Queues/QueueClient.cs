@@ -17,13 +17,13 @@ public sealed class QueueClient : IQueueClient
 
     private QueueClient(QueueCommands commands, QueuePlacement placement) => (Commands, _placement) = (commands, placement);
 
-    /// <summary>The commands and queries of the queue machine.</summary>
+    /// <summary>The low-level commands and queries of the replicated state machine that holds the queues and keys.</summary>
     public QueueCommands Commands { get; }
 
     internal QueuePlacement Placement => _placement;
 
     /// <summary>
-    /// Returns a client that creates its new queues and partitions in other placement groups than the first one.
+    /// Returns a client that creates its new queues and partitions in the chosen placement groups (shards), instead of in group 1.
     /// </summary>
     public QueueClient Placed(QueuePlacement placement) => new(Commands, placement);
 
@@ -34,7 +34,8 @@ public sealed class QueueClient : IQueueClient
     /// </remarks>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
     /// <param name="options">
-    /// The options. An existing queue must have the same ones, but the defaults also open a queue whose options an application declares.
+    /// The options. An existing queue must have the same ones. As an exception, default options also open a queue whose options an
+    /// application has declared.
     /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">
@@ -163,7 +164,7 @@ public sealed class QueueClient : IQueueClient
     /// <returns>The new options.</returns>
     /// <exception cref="WetwareException">
     /// There is no such queue, the options are invalid or change <see cref="QueueOptions.Dedupe"/>, a new dead-letter queue cannot take
-    /// messages, the cluster has level 1, or no quorum answered.
+    /// messages, the cluster is at level 1 (the oldest version of the replicated behaviour), or no quorum answered.
     /// </exception>
     public async Task<QueueOptions> UpdateAsync(
         string name,
@@ -193,7 +194,7 @@ public sealed class QueueClient : IQueueClient
         return await DeadLetterCheck.RunAsync(first.Binding.Commands, first, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>All queues, by their placement groups, the oldest of each first.</summary>
+    /// <summary>All queues, ordered by placement group, and within each group the oldest first.</summary>
     /// <remarks>The queues of a group that does not answer for ten seconds are not <see cref="QueueInfo.IsAvailable"/>.</remarks>
     /// <exception cref="WetwareException">The first group has no quorum.</exception>
     public Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default) =>
@@ -219,14 +220,14 @@ public sealed class QueueClient : IQueueClient
     public Task DeleteAsync(string name, CancellationToken cancellationToken = default) =>
         DeleteAsync(name, progress: null, cancellationToken);
 
-    /// <summary>Deletes a queue, and tells the number of messages that each purge has removed.</summary>
+    /// <summary>Deletes a queue, and reports the number of messages that each purge has removed.</summary>
     internal async Task DeleteAsync(string name, Action<long>? progress, CancellationToken cancellationToken)
     {
         var queue = (await FindAsync(name, cancellationToken).ConfigureAwait(false)).Binding;
         await DeleteAsync(queue.Commands, queue.Id, name, progress, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the queue with a number, and the positions of its readers.</summary>
+    /// <summary>Deletes the queue with the given id, and the stored positions of its readers.</summary>
     internal async Task DeleteAsync(
         PinnedCommands commands,
         QueueId id,
@@ -302,7 +303,7 @@ public sealed class QueueClient : IQueueClient
 
     IQueueTransaction IQueueClient.Transaction() => Transaction();
 
-    /// <summary>Opens the partitions of a queue up to the one that completes it.</summary>
+    /// <summary>Opens all partitions of a queue except the last one, whose creation completes the queue.</summary>
     internal async Task<List<MessageQueue>> OpenAllButLastAsync(
         string name,
         string[] partitions,
@@ -313,7 +314,8 @@ public sealed class QueueClient : IQueueClient
         var queues = new List<MessageQueue>();
         while (true)
         {
-            // Checked again after the first partition, in case another client creates the queue at the same time. The older one counts.
+            // Checked again after the first partition, in case another client creates the queue at the same time. If the numbers of
+            // partitions differ, the older queue wins.
             var count = queues.Count < 2 ? await CountPartitionsAsync(name, stop).ConfigureAwait(false) : 0;
             if (count > 0 && count != partitions.Length)
             {
@@ -333,7 +335,9 @@ public sealed class QueueClient : IQueueClient
     internal Task<MessageQueue> ReopenAsync(MessageQueue cached, CancellationToken cancellationToken) =>
         FindOrCreateAsync(cached.Name, cached.Options, cached.Id, cancellationToken);
 
-    /// <summary>Like <see cref="FindPartitionedAsync"/>, with the partitions that an incomplete creation or deletion has left.</summary>
+    /// <summary>
+    /// Like <see cref="FindPartitionedAsync"/>, but also returns the partitions that an incomplete creation or deletion has left.
+    /// </summary>
     internal async Task<PartitionedQueue> FindRemainsAsync(string name, CancellationToken cancellationToken)
     {
         try
@@ -402,13 +406,14 @@ public sealed class QueueClient : IQueueClient
     )
     {
         var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement);
-        // A queue is created beside the one for its dead letters, wherever that is.
+        // A queue with a dead-letter queue is created in the placement group of that queue, which the node finds.
         var reply =
             placement == default && options.DeadLetters.Length == 0
                 ? await commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)
                 : null;
 
-        // The node knows the other groups, and can make room by removing the outboxes of deleted queues.
+        // The node knows the other groups, and can make room by removing the outboxes (internal queues for messages between groups) of
+        // deleted queues.
         if (reply is null or { Status: QueueStatus.QueueElsewhere or QueueStatus.QueuesFull or QueueStatus.AccountFull })
         {
             reply = await commands.CreateAsync(command, placement, cancellationToken).ConfigureAwait(false);
@@ -416,7 +421,7 @@ public sealed class QueueClient : IQueueClient
 
         if (reply.Status == QueueStatus.QueueDiffers)
         {
-            // The queue's owner may have created it with its own options since the lookup.
+            // An application that declares the queue may have created it with its own options since the lookup.
             var found = await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
             return await acceptsOtherOptions().ConfigureAwait(false)
                 ? await CheckAsync(commands, name, found.Id, found.Options, cancellationToken).ConfigureAwait(false)
@@ -446,8 +451,8 @@ public sealed class QueueClient : IQueueClient
     }
 
     /// <summary>
-    /// Finds the partitions of a queue. For one that does not answer, it takes the id from the directory and the options from
-    /// another partition.
+    /// Finds the partitions of a queue. For a partition whose group does not answer, it takes the id from the cluster's directory of queues
+    /// and the options from another partition.
     /// </summary>
     private async Task<PartitionedQueue> FindAllAsync(string name, string[] names, CancellationToken stop)
     {
@@ -489,7 +494,10 @@ public sealed class QueueClient : IQueueClient
         }
     }
 
-    /// <summary>Asks only the first group, so that a group without a quorum stops no queue of another one.</summary>
+    /// <summary>
+    /// Returns the number of partitions of a queue. Asks only group 1, so that another group without a quorum does not block unrelated
+    /// queues.
+    /// </summary>
     internal async Task<int> CountPartitionsAsync(string name, CancellationToken cancellationToken)
     {
         var first = await Commands.QueryAsync(QueueQuery.Queues, cancellationToken).ConfigureAwait(false);

@@ -3,16 +3,18 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Asks all placement groups for their queues.</summary>
+/// <summary>Asks all placement groups (shards) for their queues.</summary>
 internal static class QueueLister
 {
-    /// <summary>A patience for people. An election takes less.</summary>
+    /// <summary>A timeout for interactive use. An election takes less.</summary>
     public static TimeSpan Brief => TimeSpan.FromSeconds(2);
 
-    /// <summary>A patience that also outlasts the restart of a node.</summary>
+    /// <summary>A timeout that also outlasts the restart of a node.</summary>
     public static TimeSpan Patient => TimeSpan.FromSeconds(10);
 
-    /// <summary>Lists all queues. The patience is the time since the last answer after which the other groups count as unavailable.</summary>
+    /// <summary>
+    /// Lists all queues. Once no group has answered for <paramref name="patience"/>, the remaining groups count as unavailable.
+    /// </summary>
     public static async Task<IReadOnlyList<QueueInfo>> ListAsync(PinnedCommands commands, TimeSpan patience, CancellationToken stop)
     {
         var located = await commands.LocateAsync("", stop).ConfigureAwait(false);

@@ -3,9 +3,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>The queues of a cluster in which some placement groups may not answer.</summary>
-/// <param name="Queues">Those of the groups that have answered.</param>
-/// <param name="Missing">The names of the others, with their groups.</param>
+/// <summary>The queues of a cluster in which some placement groups (shards) may not answer.</summary>
+/// <param name="Queues">The queues of the groups that have answered.</param>
+/// <param name="Missing">The names of the other queues, with their groups.</param>
 public sealed record QueueListing(IReadOnlyList<QueueInfo> Queues, IReadOnlyList<(string Name, GroupId Group)> Missing)
 {
     private const int NamedMax = 20;

@@ -5,8 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Tells which queues have their options from a declaration or a hosted consumer. A producer that names no options takes such a queue as
-/// it is. Safe for concurrent use.
+/// Tracks which queues have an owner: a declaration or a hosted consumer that sets their options. A producer that names no options opens
+/// such a queue with the options that it has. Safe for concurrent use.
 /// </summary>
 internal sealed class QueueOwners(QueueCommands commands)
 {
@@ -15,13 +15,17 @@ internal sealed class QueueOwners(QueueCommands commands)
     /// <summary>The key that an owner writes before it creates the queue.</summary>
     public static string KeyOf(string queue) => $"declarations/queues/{queue}";
 
-    /// <summary>Notes the options of a consumer in this process, so that they also hold if a producer here comes first.</summary>
+    /// <summary>
+    /// Notes the options of a consumer in this process, so that they also apply if a producer in this process creates the queue first.
+    /// </summary>
     public void Add(string queue, QueueOptions options) => _local.TryAdd(queue, options);
 
     /// <summary>The options of its owner in this process; the defaults without one.</summary>
     public QueueOptions OptionsOf(string queue) => _local.GetValueOrDefault(queue);
 
-    /// <summary>Returns false also if this client may not read the key.</summary>
+    /// <summary>
+    /// Whether a queue has an owner, in this process or by its key in the cluster. Returns false if this client may not read that key.
+    /// </summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     public async Task<bool> HasOwnerAsync(string queue, CancellationToken stop)
     {

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Client;
 
-/// <summary>The placement group for a new queue. The default is the first group. An existing queue stays where it is.</summary>
+/// <summary>The placement group (shard) for a new queue. The default is group 1. An existing queue stays where it is.</summary>
 public readonly record struct QueuePlacement
 {
     /// <summary>The cluster chooses: the group of the queue for its dead letters, or else one with few queues.</summary>
@@ -13,8 +13,8 @@ public readonly record struct QueuePlacement
     internal bool IsSpread { get; private init; }
 
     /// <summary>
-    /// A certain group, so that transactions with its other queues are atomic. A queue in another one is a conflict, unless a split has
-    /// taken it from this one.
+    /// A specific group, so that transactions with that group's other queues are atomic. Opening fails as a conflict if the queue exists in
+    /// another group, unless a split has moved it there from this group.
     /// </summary>
     public static QueuePlacement In(GroupId group) => new() { Group = group };
 }

@@ -17,15 +17,18 @@ public readonly record struct QueuePosition
 
     internal bool IsEnd { get; private init; }
 
-    /// <summary>The count of recoveries at whose change the reader must fail; null if only a lost message makes it fail.</summary>
+    /// <summary>
+    /// The number of recoveries of the queue that the reader expects; it fails if that number changes. If null, it fails only if a recovery
+    /// has lost a message that it has passed.
+    /// </summary>
     internal uint? Recoveries { get; init; }
 
     /// <summary>At an offset, or at the next message if this one was removed.</summary>
     public static QueuePosition At(ulong offset) => new() { Offset = offset };
 
     /// <summary>
-    /// At the first message that was published at a time or later. The messages of the second before it can be read too, or those of a
-    /// hundredth of their age.
+    /// At the first message that was published at a time or later. The start is approximate: somewhat earlier messages may be read too, by
+    /// up to a second, or by a hundredth of their age for older ones.
     /// </summary>
     public static QueuePosition Since(DateTimeOffset time) => new() { Time = time };
 }

@@ -36,7 +36,7 @@ public sealed class QueueReader
         return Queue.FollowInAsync(_binding, QueuePosition.At(Position), onSkipped, cancellationToken);
     }
 
-    /// <summary>Remembers that the group has processed all messages up to one.</summary>
+    /// <summary>Remembers that the group has processed all messages up to and including an offset.</summary>
     /// <param name="offset">The offset of this message.</param>
     /// <param name="transaction">
     /// More operations that take effect together with the commit, for example to publish the results; null for none. The reader commits it.

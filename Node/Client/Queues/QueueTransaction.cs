@@ -9,12 +9,15 @@ namespace Wetware.Client;
 /// Can be committed once. Not safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Its leases and keys must be in one placement group. Messages for queues of other groups are stored with them, and arrive a moment
-/// later, exactly once and in order.
+/// Its leases and keys must be in one placement group (shard). Messages for queues of other groups are stored with them, and arrive a
+/// moment later, exactly once and in order.
 /// </remarks>
 public sealed class QueueTransaction : IQueueTransaction
 {
-    /// <summary>A revision that no key has. A condition that is known to fail is still sent, so that a repeat finds its record.</summary>
+    /// <summary>
+    /// A revision that no key has. A condition that is known to fail is still sent, so that a repeat with the same idempotency key gets the
+    /// recorded result.
+    /// </summary>
     internal const ulong Never = ulong.MaxValue;
 
     private readonly QueueCommands _commands;
@@ -25,10 +28,16 @@ public sealed class QueueTransaction : IQueueTransaction
     private QueueBinding? _keysQueue;
     private string? _idempotencyKey;
 
-    /// <summary>What the conditions stand for whose revisions come from a read, and so differ between attempts.</summary>
+    /// <summary>
+    /// For each condition whose revision comes from a read, by its index: a description of the condition. The revision can differ between
+    /// attempts, so the request is hashed by this description.
+    /// </summary>
     private Dictionary<int, string>? _derived;
 
-    /// <summary>Each waits for a declared queue that was not open yet, and puts its message in the place that was kept for it.</summary>
+    /// <summary>
+    /// One task for each message to a declared queue that was not open yet. It waits for the queue, and then fills in the operation that
+    /// was reserved for the message.
+    /// </summary>
     private List<Func<CancellationToken, Task>>? _unopened;
     private LockConditions? _locks;
     private bool _isCommitted;
@@ -36,7 +45,7 @@ public sealed class QueueTransaction : IQueueTransaction
 
     internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, new() { Group = keys });
 
-    /// <summary>Sends the command in place of the session; null for that.</summary>
+    /// <summary>A replacement for the session's own sender of commands; null to use the session.</summary>
     internal IQueueCommands? Sender { get; set; }
 
     /// <summary>The last reply of the cluster, also a refusal; null without one.</summary>
@@ -51,7 +60,8 @@ public sealed class QueueTransaction : IQueueTransaction
 
     /// <summary>
     /// Makes the commit safe to repeat. For an hour, the same transaction with this key, from any process, has no effect and gets the first
-    /// result, also a failed condition. Another one with it fails as a conflict. Needs cluster level 5.
+    /// result, even if that was a failed condition. A different transaction with the same key fails as a conflict. Needs cluster level 5
+    /// (the version of the replicated behaviour).
     /// </summary>
     /// <param name="key">A unique text of 1 to 255 characters; null for none.</param>
     public QueueTransaction WithIdempotencyKey(string? key)
@@ -100,7 +110,7 @@ public sealed class QueueTransaction : IQueueTransaction
 
     /// <summary>Removes a dead message, which has used all its attempts.</summary>
     /// <param name="queue">The queue of the message.</param>
-    /// <param name="offset">Its place.</param>
+    /// <param name="offset">The offset of the message.</param>
     public QueueTransaction Drop(MessageQueue queue, ulong offset)
     {
         ArgumentNullException.ThrowIfNull(queue);
@@ -221,14 +231,19 @@ public sealed class QueueTransaction : IQueueTransaction
     internal async ValueTask<ulong> CommitKeyAsync(CancellationToken cancellationToken) =>
         (await CommitAllAsync(cancellationToken).ConfigureAwait(false)).Outcomes[^1].Revision;
 
-    /// <summary>Lets further messages end as <see cref="PublishOutcome.LimitReached"/>, each by itself.</summary>
+    /// <summary>
+    /// Lets each message that is added from now on end as <see cref="PublishOutcome.LimitReached"/> by itself, without failing the
+    /// transaction.
+    /// </summary>
     internal QueueTransaction AsPlainPublish()
     {
         _isPlainPublish = true;
         return this;
     }
 
-    /// <summary>Lets the keys of further operations follow a queue to its group.</summary>
+    /// <summary>
+    /// Makes key operations that are added from now on use the placement group of a queue, even after a split moves that queue.
+    /// </summary>
     internal QueueTransaction KeysBeside(QueueBinding queue)
     {
         (_keys, _keysQueue) = (queue.Id, queue);
@@ -238,18 +253,21 @@ public sealed class QueueTransaction : IQueueTransaction
     /// <summary>Ends or extends a lease that is known only by its token.</summary>
     internal QueueTransaction Settle(in QueueOperation operation) => AddInPlace(operation);
 
-    /// <summary>Requires that the next message of a queue gets an offset.</summary>
+    /// <summary>Requires that the next message of a queue gets the given offset.</summary>
     internal QueueTransaction ExpectOffset(MessageQueue queue, ulong offset) =>
         Add(QueueOperation.ExpectOffset(queue.Id, offset), queue.Binding);
 
-    /// <summary>Requires the revision with which a key has met a condition of the caller; <see cref="Never"/> if it has not.</summary>
+    /// <summary>
+    /// Requires that a key still has the revision at which the caller read it and found its own condition true. If the condition was false,
+    /// pass <see cref="Never"/>.
+    /// </summary>
     internal QueueTransaction ExpectRead(string key, ulong revision, string condition)
     {
         (_derived ??= [])[_operations.Count] = condition;
         return Expect(key, revision);
     }
 
-    /// <summary>Requires a lock, whose ticket has last had a revision.</summary>
+    /// <summary>Requires that a lock is held, given the last known revision of the key that represents its holder.</summary>
     internal QueueTransaction ExpectLock(LockLease lease, ulong revision)
     {
         _locks ??= new(new SessionLockKeys(_commands));
@@ -285,7 +303,7 @@ public sealed class QueueTransaction : IQueueTransaction
         return this;
     }
 
-    /// <summary>Adds an operation that stays in its own group, and does not follow the keys.</summary>
+    /// <summary>Adds an operation that keeps its own placement group, instead of taking the group of the transaction's keys.</summary>
     private QueueTransaction AddInPlace(in QueueOperation operation)
     {
         Add(operation, null)._operations[^1] = operation;
@@ -370,7 +388,7 @@ public sealed class QueueTransaction : IQueueTransaction
 
     private void Throw(QueueStatus status, int failed)
     {
-        // The machine checks the room after all operations, so its reply names none of them.
+        // The state machine checks a queue's limits after all operations, so its reply does not name the operation that failed.
         if (status is QueueStatus.QueueMessagesFull or QueueStatus.QueueBytesFull or QueueStatus.QueueKeysFull or QueueStatus.QueueSpanFull)
         {
             throw ExplainFull(status);
@@ -451,7 +469,7 @@ public sealed class QueueTransaction : IQueueTransaction
             }
             catch (IncarnationException) when (commands.Session.HasEnded)
             {
-                // The transaction had no effect, and may be valid in the cluster's next incarnation.
+                // The transaction had no effect, and may succeed in the restored or recovered cluster.
             }
             catch (WetwareException failure) when (failure.Reason is not FailureReason.OutcomeUnknown)
             {
@@ -461,8 +479,11 @@ public sealed class QueueTransaction : IQueueTransaction
         }
     }
 
-    /// <summary>Directs the messages to the queues of an incarnation. Operations with leases or offsets must be from there.</summary>
-    /// <exception cref="WetwareException">One is not, or a queue is missing.</exception>
+    /// <summary>
+    /// Directs the messages to the queues of the session's incarnation; a restore or recovery starts a new one. Operations with leases or
+    /// offsets must stem from that incarnation.
+    /// </summary>
+    /// <exception cref="WetwareException">An operation stems from another incarnation, or a queue is missing.</exception>
     private async ValueTask BindAsync(PinnedSession session, CancellationToken cancellationToken)
     {
         _keysQueue?.Commands.Session.RequireValidIn(session);
@@ -479,7 +500,10 @@ public sealed class QueueTransaction : IQueueTransaction
         }
     }
 
-    /// <summary>Refuses a message that is larger than its whole queue. An outbox would accept it, and then be blocked by it.</summary>
+    /// <summary>
+    /// Refuses a message that is larger than its whole queue. The outbox, which passes messages on to another group, would accept the
+    /// message and then be blocked by it.
+    /// </summary>
     private async ValueTask RequireFitAsync(PinnedCommands commands, CancellationToken cancellationToken)
     {
         for (var i = 0; i < _queues.Count; i++)

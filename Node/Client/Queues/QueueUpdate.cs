@@ -16,7 +16,7 @@ internal static class QueueUpdate
         CancellationToken cancellationToken
     )
     {
-        // A change that does not suit a later partition must not reach the first.
+        // Check the other partitions first, so that a change that is invalid for one of them is not applied to the first.
         foreach (var partition in queue.Partitions.Skip(1))
         {
             await PlanAsync(commands, partition.Name, change, cancellationToken).ConfigureAwait(false);
@@ -119,7 +119,7 @@ internal static class QueueUpdate
 
     private static string Count(ulong limit) => limit == 0 ? "none" : limit.ToString("N0", CultureInfo.InvariantCulture);
 
-    /// <summary>A time in its largest whole unit, so that different ones read differently.</summary>
+    /// <summary>Formats a time in the largest unit that divides it exactly, so that different times never look equal.</summary>
     private static string Time(ulong milliseconds)
     {
         (ulong Size, string Name)[] units = [(86_400_000, "d"), (3_600_000, "h"), (60_000, "min"), (1_000, "s"), (1, "ms")];

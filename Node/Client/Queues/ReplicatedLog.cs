@@ -23,7 +23,8 @@ public sealed class ReplicatedLog
     /// <param name="cancellationToken">Stops waiting. The entry may have been appended.</param>
     /// <returns>Its offset.</returns>
     /// <exception cref="WetwareException">
-    /// The log ends at another offset (a conflict), a limit is exceeded, no quorum answered, or a condition needs cluster level 2.
+    /// The log ends at another offset (a conflict), a limit is exceeded, no quorum answered, or there is a condition and the cluster is
+    /// below level 2 (the version of the replicated behaviour).
     /// </exception>
     public Task<ulong> AppendAsync(
         ReadOnlyMemory<byte> entry,

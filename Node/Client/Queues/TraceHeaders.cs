@@ -12,15 +12,17 @@ namespace Wetware.Client;
 /// </summary>
 internal static class TraceHeaders
 {
-    /// <summary>Bytes of an encoded context. A larger one loses all but its first field, which names the span.</summary>
+    /// <summary>
+    /// The most bytes of an encoded trace context. A larger one is cut down to its first field, which identifies the span.
+    /// </summary>
     private const int BytesMax = 2 << 10;
 
-    /// <summary>More than an operation takes in a command besides its payload, key and headers.</summary>
+    /// <summary>An upper bound on the bytes that an operation takes in a command, besides its payload, key and headers.</summary>
     private const int OperationBytes = 256;
 
     /// <summary>
-    /// The span to pass on. ASP.NET Core makes one for the log scope of each request, also in an application that traces nothing. Its
-    /// messages do not grow for that.
+    /// The span to pass on, or null. ASP.NET Core creates a span for the log scope of each request, even in an application that traces
+    /// nothing. That span is ignored, so that messages do not grow needlessly.
     /// </summary>
     public static Activity? Current =>
         Activity.Current is var span

@@ -6,8 +6,8 @@ using Wire = Wetware.Protocol.Recurring.Generated;
 namespace Wetware.Client;
 
 /// <summary>
-/// Messages that the cluster publishes on a schedule, each occurrence exactly once. No client needs to run for that. An account sees those
-/// whose queues it may consume or manage. Safe for concurrent use.
+/// Messages that the cluster publishes on a schedule, each occurrence exactly once. No client needs to run for that. An account sees the
+/// recurring publishes whose queues it may consume or manage. Safe for concurrent use.
 /// </summary>
 public sealed class RecurringClient
 {
@@ -17,19 +17,19 @@ public sealed class RecurringClient
     internal RecurringClient(ISessionSource source, QueueClient queues) => (_source, _queues) = (source, queues);
 
     /// <summary>
-    /// Creates or replaces a recurring publish. The same definition again changes nothing, so each copy of an application can call this at
-    /// its start. A pause lasts. Needs the rights to manage the queue and to publish to it.
+    /// Creates or replaces a recurring publish. The same definition again changes nothing, so each instance of an application can call this
+    /// at its start. A paused recurring publish stays paused. Needs the rights to manage the queue and to publish to it.
     /// </summary>
     /// <exception cref="WetwareException">
-    /// The definition is invalid, its queue does not exist, the cluster's level is below 8, or no quorum answered. The message about a
-    /// cron expression has the position of the error.
+    /// The definition is invalid, its queue does not exist, the cluster level (the version of the replicated behaviour) is below 8, or no
+    /// quorum answered. The message about a cron expression has the position of the error.
     /// </exception>
     public async Task<RecurringStatus> SetAsync(RecurringPublish definition, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(definition);
         RecurringCodec.Validate(definition);
 
-        // A message that could never be published is refused now.
+        // Build one message as a test, so that a message that could never be published is refused now.
         var queue = await _queues.FindPartitionedAsync(definition.Queue, cancellationToken).ConfigureAwait(false);
         RecurringMessages.AddOccurrence(_queues.Transaction(), queue, definition, DateTimeOffset.UnixEpoch);
         return await ChangeAsync(definition.Name, wire => RecurringCodec.Write(wire.InitSet(), definition), cancellationToken)
@@ -134,7 +134,9 @@ public sealed class RecurringClient
         );
     }
 
-    /// <summary>Each change names the state that it wants, so it can be repeated like a query.</summary>
+    /// <summary>
+    /// Makes a call, and retries it like a query. That is safe for changes too, because each one names the state that it wants.
+    /// </summary>
     private async Task<T> AskAsync<T>(Func<QueueService.Client, Task<T>> ask, CancellationToken stop)
     {
         for (var since = TimeProvider.System.GetTimestamp(); ; )

@@ -54,7 +54,7 @@ internal static class RecurringCodec
         wire.Missed = (Wire.Definition.Missed)definition.Missed;
         wire.SetPayload(definition.Payload.Span);
 
-        // In order, so that equal definitions have equal bytes.
+        // The headers are sorted, so that equal definitions have equal bytes.
         var headers = definition.Headers?.OrderBy(static header => header.Key, StringComparer.Ordinal);
         wire.SetHeaders(HeaderCodec.Encode(headers is null ? null : new OrderedDictionary<string, string>(headers)).Span);
         wire.SetGroup(definition.Group ?? "");

@@ -6,15 +6,17 @@ internal static class RecurringLimits
     /// <summary>Recurring publishes in a cluster. The leader has a timer for each, and refuses further ones.</summary>
     public const int RecurringPublishesMax = 4_096;
 
-    /// <summary>The payload with the headers. Each occurrence stores them again, with the cursor.</summary>
+    /// <summary>
+    /// The most bytes of a payload with its headers. Each occurrence writes them again, when it updates the stored progress.
+    /// </summary>
     public const int RecurringMessageBytesMax = 16 << 10;
 
-    /// <summary>Each of the name, the cron expression, the time zone and the message group.</summary>
+    /// <summary>The most bytes in the name, the cron expression, the time zone and the message group, each.</summary>
     public const int RecurringTextBytesMax = 255;
 
-    /// <summary>Each occurrence is a commit, and cron expressions have no finer unit.</summary>
+    /// <summary>The shortest interval. Each occurrence is a commit, and cron expressions have no finer unit.</summary>
     public static TimeSpan IntervalMin => TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest delay of a message.</summary>
+    /// <summary>The longest interval. It equals the longest delay of a message.</summary>
     public static TimeSpan IntervalMax => TimeSpan.FromDays(36_500);
 }

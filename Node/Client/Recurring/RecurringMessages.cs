@@ -19,14 +19,16 @@ internal static class RecurringMessages
     /// <param name="transaction">The transaction.</param>
     /// <param name="queue">The queue of the definition.</param>
     /// <param name="definition">The recurring publish.</param>
-    /// <param name="idempotencyKey">That of the request, whose repeats must make the same message; null for none.</param>
+    /// <param name="idempotencyKey">The idempotency key of the request, so that a repeat makes the same message; null for none.</param>
     public static void AddTrigger(QueueTransaction transaction, PartitionedQueue queue, RecurringPublish definition, string? idempotencyKey)
     {
         var id = idempotencyKey is null ? Guid.NewGuid().ToByteArray() : RequestHash.OfKey(idempotencyKey);
         Add(transaction, queue, definition, Convert.ToHexString(id.Span), HeadersOf(definition));
     }
 
-    /// <summary>The key chooses the partition, and a queue with deduplication needs it.</summary>
+    /// <summary>
+    /// Adds a message to a transaction. The message's key chooses the partition, and a queue with deduplication requires it.
+    /// </summary>
     private static void Add(
         QueueTransaction transaction,
         PartitionedQueue queue,

@@ -3,7 +3,7 @@ namespace Wetware.Client;
 /// <summary>A message that the cluster publishes on a schedule. It needs either <see cref="Cron"/> or <see cref="Interval"/>.</summary>
 public sealed record RecurringPublish
 {
-    /// <summary>The header of each message with the <see cref="Name"/>.</summary>
+    /// <summary>The name of the header in which each message carries the <see cref="Name"/>.</summary>
     public const string NameHeader = "ww-recurring";
 
     /// <summary>The header with the time for which a message was due, such as 2027-03-28T01:00:00.000Z. A triggered one has none.</summary>
@@ -12,10 +12,10 @@ public sealed record RecurringPublish
     /// <summary>Its name in the cluster: 1 to 255 bytes of UTF-8.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The name of the queue. It can have partitions, and be in any placement group.</summary>
+    /// <summary>The name of the queue. It can have partitions, and be in any placement group (shard).</summary>
     public required string Queue { get; init; }
 
-    /// <summary>A cron expression with five fields, or six of which the first is the second, or a macro such as <c>@daily</c>.</summary>
+    /// <summary>A cron expression with five fields, or six with the seconds first, or a macro such as <c>@daily</c>.</summary>
     public string? Cron { get; init; }
 
     /// <summary>The time between occurrences, at least a second. They are at its multiples since 1970, so an hour means each full hour.</summary>

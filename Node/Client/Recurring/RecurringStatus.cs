@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>A recurring publish, and how far it is.</summary>
+/// <summary>A recurring publish, and its progress.</summary>
 public sealed record RecurringStatus
 {
     /// <summary>What is published, and when.</summary>

@@ -7,7 +7,7 @@ namespace Wetware.Client;
 /// <summary>A search for the providers of a service. Disposing it stops the search.</summary>
 public sealed class ProviderSearch : IDisposable
 {
-    // The number of unread providers at which the node waits.
+    // When this many providers are unread, the node is made to wait.
     private const int ItemsMax = 32;
 
     private readonly Inflow<FoundProvider> _found = new(ItemsMax);
@@ -43,7 +43,7 @@ public sealed class ProviderSearch : IDisposable
         }
         catch (RpcException)
         {
-            // The reader takes ownership.
+            // The reader gets this failure from the call, which is passed to it below.
         }
 
         await _found.CompleteAsync(_call.Untyped).ConfigureAwait(false);

@@ -6,7 +6,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Client;
 
-/// <summary>The location of a service: addresses, an anchor, or a capability.</summary>
+/// <summary>The location of a service: addresses, an anchor (a named slot in a node's memory), or a capability.</summary>
 public sealed record ServiceLocation
 {
     private ServiceLocation(string service) => Service = service;
@@ -35,7 +35,7 @@ public sealed record ServiceLocation
 
     /// <summary>A service behind a capability, such as a <see cref="RemoteChannel"/>'s.</summary>
     /// <param name="service">Its name.</param>
-    /// <param name="capability">Borrowed until the location was provided.</param>
+    /// <param name="capability">The capability. The caller must keep its reference until the location has been registered.</param>
     public static ServiceLocation Of(string service, Capability capability) => new(service) { Capability = capability };
 
     /// <exception cref="WetwareException">The location is malformed.</exception>

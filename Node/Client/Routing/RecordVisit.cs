@@ -5,7 +5,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Client;
 
-/// <summary>Shows the records of one query to a function, in the messages in which they arrive.</summary>
+/// <summary>Passes the records of one query to a function, without copying them out of the RPC messages in which they arrive.</summary>
 internal sealed class RecordVisit(Func<ClusterRecordView, bool> visit) : View.Handler.IServer
 {
     // Guards the other fields, so that the function is not called after the query has ended.

@@ -20,11 +20,13 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <summary>The interval at which the node is checked.</summary>
     private static readonly TimeSpan s_pulse = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>After this time without an answer of a leader, the link asks other nodes whether they have another one.</summary>
+    /// <summary>
+    /// If the node is a leader and has not answered for this long, the link asks other nodes whether they have elected another leader.
+    /// </summary>
     private static readonly TimeSpan s_lateMin = TimeSpan.FromSeconds(0.9);
     private static readonly TimeSpan s_successorPause = TimeSpan.FromSeconds(0.25);
 
-    /// <summary>How long a check may wait behind other calls while the node answers these.</summary>
+    /// <summary>How long a health check may wait behind other calls, as long as the node keeps answering those.</summary>
     private static readonly TimeSpan s_busyMax = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a node may send nothing while a check waits. A frozen one must not block its clients.</summary>
@@ -55,11 +57,14 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     private volatile Connected _connected;
     private volatile string _trouble = "none was tried";
 
-    /// <param name="remote">The first node; owned.</param>
+    /// <param name="remote">The connection to the first node. The link owns it.</param>
     /// <param name="dialer">Dials other nodes.</param>
     /// <param name="addresses">The addresses from the user.</param>
     /// <param name="outageMax">How long a call waits for another node.</param>
-    /// <param name="incarnation">The incarnation of the calls that have waited for the first node.</param>
+    /// <param name="incarnation">
+    /// The cluster incarnation (an identity that a restore or recovery changes) in which calls were started while they waited for the first
+    /// node.
+    /// </param>
     public ClusterLink(RemoteNode remote, Dialer dialer, IReadOnlyList<Multiaddr> addresses, TimeSpan outageMax, Incarnation incarnation)
     {
         OutageMax = outageMax;
@@ -94,7 +99,10 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             _ => null,
         };
 
-    /// <remarks>A node restarts before it joins another cluster, so only one that had none at the login is asked.</remarks>
+    /// <remarks>
+    /// The ids from the login are reused, because a node restarts before it joins another cluster. Only a node that had no cluster at the
+    /// login is asked again.
+    /// </remarks>
     public async Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken cancellationToken) =>
         Remote.Directions.Clusters is [_, ..] known ? known : (await Remote.AskAsync(cancellationToken).ConfigureAwait(false)).Clusters;
 
@@ -172,13 +180,15 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             await Task.Delay(s_renewalPulse, _stop.Token).ConfigureAwait(false);
             using var limit = _stop.Token.WithTimeout(s_busyMax);
 
-            // The next round repeats it, and a new connection shows the certificate by itself.
+            // A failure is ignored: the next round tries again, and a new connection presents the certificate anyway.
             await Remote.FollowRenewalAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     /// <summary>Checks the node regularly, including whether it knows a leader, and updates the list of other nodes.</summary>
-    /// <returns>Another node, which knows a leader while this one does not, or was a silent leader; null if this one is lost.</returns>
+    /// <returns>
+    /// The node to switch to, if the current node knows no leader or is a leader that has gone silent. Null if the current node is lost.
+    /// </returns>
     private async Task<RemoteNode?> UntilLostAsync(RemoteNode remote)
     {
         var led = Stopwatch.GetTimestamp();
@@ -231,7 +241,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     }
 
     /// <returns>
-    /// Whether the node knows a leader. Its own id if it is that leader, none if it leads only other groups, and null if it leads nothing.
+    /// Whether the node knows a leader, and what it leads: its own id if it leads group 1, None if it leads only other Raft groups, and
+    /// null if it leads nothing.
     /// </returns>
     private (bool IsLed, NodeId? Leads) Learn(NodeDirections directions)
     {
@@ -244,8 +255,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits for the answer to a check, and cancels it if the node is silent. The other nodes may have replaced a silent leader meanwhile:
-    /// it must not hold its clients longer than an election takes.
+    /// Waits for the answer to a check, and cancels the check if the node is silent. If the node is a leader, the others may have replaced
+    /// it meanwhile. So this also searches for a new leader, and the client waits no longer than an election takes.
     /// </summary>
     /// <returns>A node that knows the new leader; null if the check has ended.</returns>
     private async Task<RemoteNode?> FindSuccessorAsync(RemoteNode remote, NodeId? leads, Task answer, CancellationTokenSource check)
@@ -293,7 +304,10 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             && (_dialer.Prefers(found) || !_dialer.Prefers(current));
     }
 
-    /// <summary>Connects to a leader for <see cref="LeaderLinks"/>; null if no address of it answers or suits.</summary>
+    /// <summary>
+    /// Connects to a leader for <see cref="LeaderLinks"/>; null if none of its addresses gives a direct connection to the same cluster with
+    /// access to the queues.
+    /// </summary>
     private async Task<RemoteNode?> DialLeaderAsync(PeerId leader, CancellationToken stop)
     {
         var cluster = Current.Incarnation.Id;
@@ -337,13 +351,13 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     }
 
     /// <summary>
-    /// Dials nodes in order until one suits. The next ones are dialed after <see cref="s_stagger"/> each, because a frozen node does not
-    /// answer.
+    /// Dials nodes in order until one is acceptable. Each further node is dialed <see cref="s_stagger"/> after the one before, without
+    /// waiting for it, because a frozen node does not answer.
     /// </summary>
     /// <param name="nodes">The nodes.</param>
     /// <param name="timeout">The timeout for each node.</param>
-    /// <param name="suits">Decides about a node that has answered.</param>
-    /// <returns>The first node that suits; null if there is none.</returns>
+    /// <param name="suits">Decides whether a node that has answered is acceptable.</param>
+    /// <returns>The first acceptable node; null if there is none.</returns>
     private async Task<RemoteNode?> DialFirstAsync(
         IEnumerable<(Multiaddr Address, PeerId Peer)> nodes,
         TimeSpan timeout,

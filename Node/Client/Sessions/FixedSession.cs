@@ -4,7 +4,9 @@ namespace Wetware.Client;
 
 /// <summary>A session with one node. It ends with that node.</summary>
 /// <param name="held">The session. Borrowed until this object is no longer used.</param>
-/// <param name="incarnation">The incarnation that it continues; null for a new one.</param>
+/// <param name="incarnation">
+/// The cluster incarnation (an identity that a restore or recovery changes) that the session continues; null for a new one.
+/// </param>
 internal sealed class FixedSession(HeldSession held, Incarnation? incarnation = null) : ISessionSource
 {
     public GrantedServices Current { get; } = new(held, incarnation ?? new Incarnation());

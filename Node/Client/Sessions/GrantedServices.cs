@@ -7,7 +7,7 @@ namespace Wetware.Client;
 
 /// <summary>The capabilities of a session, borrowed from it. Reading one that was not granted throws.</summary>
 /// <param name="held">The session.</param>
-/// <param name="incarnation">The incarnation of the node's cluster.</param>
+/// <param name="incarnation">The incarnation of the node's cluster: an identity that a restore or recovery changes.</param>
 internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
 {
     private readonly View.Client _view = held.Wire.View;
@@ -30,7 +30,7 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
 
     public Incarnation Incarnation => incarnation;
 
-    /// <summary>The further connections to leaders; null unless the session is that of a client.</summary>
+    /// <summary>The client's direct connections to leaders; null unless the session is that of a client.</summary>
     public LeaderLinks? Leaders { get; init; }
 
     /// <summary>Whether the connection is known to be closed, so that further calls do not reach the node.</summary>
@@ -43,7 +43,7 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     /// <summary>The node that serves the session.</summary>
     public PeerId Peer { get; init; } = PeerId.TryFromBytes(held.Wire.Local.Peer.Utf8, out var peer) ? peer : PeerId.None;
 
-    /// <summary>The run of the node's process.</summary>
+    /// <summary>Identifies this run of the node's process. It changes when the node restarts.</summary>
     public ServerId Server { get; init; } = new(held.Wire.Local.Server);
 
     public View.Client View => Require(_view, ServiceNames.View);

@@ -12,7 +12,7 @@ internal interface ISessionSource
     /// <summary>How long a call is repeated while no node or no leader answers.</summary>
     TimeSpan OutageMax => WetwareClientOptions.Default.OutageMax;
 
-    /// <summary>The node or client; null for a session that another one has returned.</summary>
+    /// <summary>The node or client that owns the session; null for a session that was obtained through another session.</summary>
     SessionOwner? Owner => null;
 
     /// <summary>Returns a service of the application that embeds the node. It is borrowed.</summary>
@@ -29,7 +29,7 @@ internal interface ISessionSource
     /// <exception cref="WetwareException">No node answered in time.</exception>
     ValueTask<bool> RenewAsync(GrantedServices lost, CancellationToken cancellationToken);
 
-    /// <summary>Waits for a moment whether another node replaces one that is unavailable.</summary>
-    /// <returns>False if the session stays with it.</returns>
+    /// <summary>Waits briefly to see whether the session switches from an unavailable node to another one.</summary>
+    /// <returns>False if the session stays with the unavailable node.</returns>
     Task<bool> LeavesAsync(GrantedServices unavailable, CancellationToken cancellationToken) => Task.FromResult(false);
 }

@@ -46,7 +46,7 @@ internal static class IdempotentCalls
 
     /// <summary>Waits for the next node after a call has failed.</summary>
     /// <returns>False if no other node would answer it.</returns>
-    /// <exception cref="WetwareException">The node does not know the call, or no node answered in time.</exception>
+    /// <exception cref="WetwareException">The node's release does not support the call, or no node answered in time.</exception>
     public static async Task<bool> RecoverAsync(
         this ISessionSource source,
         GrantedServices services,
@@ -67,7 +67,7 @@ internal static class IdempotentCalls
     /// <param name="source">The nodes.</param>
     /// <param name="failure">The failure of the last attempt.</param>
     /// <param name="since">The timestamp of the first attempt.</param>
-    /// <param name="stop">Stops waiting. Its exception then has the failure inside.</param>
+    /// <param name="stop">Stops waiting. The cancellation exception then has the last failure as its inner exception.</param>
     /// <returns>False after any other failure, and after the retry timeout.</returns>
     public static async Task<bool> RetryQueryAsync(this ISessionSource source, WetwareException failure, long since, CancellationToken stop)
     {
@@ -102,13 +102,16 @@ internal static class IdempotentCalls
             source.Owner?.EndReason is { } reason && reason != lost.Message ? throw new RpcException(lost.Type, reason, inner: lost) : false
         );
 
-    /// <summary>A call to a node in this process ends only with its handler, which can wait for a quorum. The caller need not.</summary>
+    /// <summary>
+    /// Lets the caller stop waiting on cancellation. Otherwise, a call to a node in this process ends only with its handler, which can wait
+    /// for a quorum.
+    /// </summary>
     private static Task<T> UntilCanceledAsync<T>(Task<T> asking, CancellationToken cancellationToken)
     {
         const TaskContinuationOptions OnFault = TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously;
         if (cancellationToken.CanBeCanceled)
         {
-            // A failure after the end of the wait is no unobserved exception.
+            // Observe the task's exception, so that a failure after the cancellation is not reported as unobserved.
             _ = asking.ContinueWith(static failed => failed.Exception, CancellationToken.None, OnFault, TaskScheduler.Default);
         }
 

@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Client;
 
-/// <summary>A request was not sent, because it belongs to another <see cref="Incarnation"/> than that of the client's node.</summary>
+/// <summary>
+/// A request was not sent, because it belongs to another <see cref="Incarnation"/> than that of the client's node: the cluster was restored
+/// or recovered since.
+/// </summary>
 /// <param name="own">The incarnation of the request.</param>
 /// <param name="current">The incarnation of the node.</param>
 /// <param name="consequence">What that means for the caller.</param>

@@ -14,7 +14,10 @@ internal sealed class KnownNodes(IReadOnlyList<Multiaddr> given)
 
     public IReadOnlyList<(Multiaddr Address, PeerId Peer)> Learned => _learned;
 
-    /// <summary>Takes the nodes that a node has named. If it knows no leader, it may be cut off, so the earlier ones stay too.</summary>
+    /// <summary>
+    /// Replaces the learned addresses by those that a node has reported. If that node knows no leader, it may be cut off, so the earlier
+    /// addresses are kept too.
+    /// </summary>
     public void Learn(NodeDirections directions)
     {
         var named = directions.Nodes.Where(static node => Endpoints.ToEndPoint(node.Address) is not null).ToArray();
@@ -23,7 +26,8 @@ internal sealed class KnownNodes(IReadOnlyList<Multiaddr> given)
     }
 
     /// <summary>
-    /// The addresses to dial after a node was lost: first the other nodes, in random order, so that its clients are distributed.
+    /// The addresses to dial after a node was lost: first the other nodes, in random order, so that the lost node's clients spread over
+    /// them.
     /// </summary>
     public IReadOnlyList<(Multiaddr Address, PeerId Peer)> Candidates(Multiaddr lostAt, PeerId lost)
     {
@@ -36,7 +40,10 @@ internal sealed class KnownNodes(IReadOnlyList<Multiaddr> given)
     public IEnumerable<(Multiaddr Address, PeerId Peer)> Others(Multiaddr address, PeerId peer) =>
         Candidates(address, peer).Where(known => !LeadsTo(known, address, peer));
 
-    /// <summary>An address from the user may name no peer, and one behind a relay has no end point.</summary>
+    /// <summary>
+    /// Whether a known address belongs to the given node. Both the peer id and the end point are compared, because an address from the user
+    /// may name no peer, and one behind a relay has no end point.
+    /// </summary>
     private static bool LeadsTo((Multiaddr Address, PeerId Peer) known, Multiaddr address, PeerId peer) =>
         known.Peer == peer || Endpoints.ToEndPoint(address)?.Equals(Endpoints.ToEndPoint(known.Address)) == true;
 }

@@ -3,9 +3,9 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Client;
 
-/// <summary>A client's further connection, to a node that leads a group. Safe for concurrent use.</summary>
-/// <param name="owner">Closes it.</param>
-/// <param name="dialing">Gives the connection; null if there is none that suits. It does not throw.</param>
+/// <summary>A client's additional, direct connection to a node that leads a Raft group. Safe for concurrent use.</summary>
+/// <param name="owner">The collection of links that closes this one.</param>
+/// <param name="dialing">The dial in progress. Its result is null if no acceptable connection could be made. It does not throw.</param>
 internal sealed class LeaderLink(LeaderLinks owner, Task<RemoteNode?> dialing)
 {
     private volatile bool _hasFailed;
@@ -15,18 +15,18 @@ internal sealed class LeaderLink(LeaderLinks owner, Task<RemoteNode?> dialing)
 
     public Task<RemoteNode?> Dialing => dialing;
 
-    /// <summary>Whether it takes commands. Once that has ended, it never does again.</summary>
+    /// <summary>Whether commands can be sent over this link. Once it has closed or failed, it never opens again.</summary>
     public bool IsOpen => !_hasFailed && Remote is { Closed.IsCompleted: false };
 
-    /// <summary>The queues of the leader. It must have been open.</summary>
+    /// <summary>The leader's queue service. Read it only after the link has been open.</summary>
     public QueueService.Client Queue => Remote!.Session.Wire.Queue;
 
-    /// <summary>The sweeps of its owner since its last use.</summary>
+    /// <summary>The number of the owner's periodic sweeps since the link was last used.</summary>
     public int IdleSweeps { get; private set; }
 
     private RemoteNode? Remote => dialing.IsCompletedSuccessfully ? dialing.Result : null;
 
-    /// <summary>Notes a command.</summary>
+    /// <summary>Marks the link as used, so that the next sweep keeps it.</summary>
     public LeaderLink Use()
     {
         Volatile.Write(ref _isUsed, true);

@@ -4,10 +4,12 @@ using Wetware.Core;
 namespace Wetware.Client;
 
 /// <summary>
-/// The connections over which a client sends commands straight to leaders, beside that to its node. They end with that one, so they belong
-/// to its incarnation of the cluster. Safe for concurrent use.
+/// The direct connections over which a client sends commands to leaders, in addition to its main connection. They close with the main
+/// connection, so they never outlast a restore or recovery of the cluster. Safe for concurrent use.
 /// </summary>
-/// <param name="dial">Connects to a node of that incarnation which grants the queues. Gives null if it cannot, and does not throw.</param>
+/// <param name="dial">
+/// Connects to a node of the same cluster that grants access to the queues. Returns null if it cannot, and does not throw.
+/// </param>
 internal sealed class LeaderLinks(Func<PeerId, CancellationToken, Task<RemoteNode?>> dial) : IAsyncDisposable
 {
     /// <summary>Sweeps without a command after which a link is closed. So one that has failed is dialed again after ten seconds.</summary>

@@ -1,6 +1,9 @@
 namespace Wetware.Client;
 
-/// <summary>Provides the nodes of a session as long as they belong to one incarnation. Safe for concurrent use.</summary>
+/// <summary>
+/// Provides the nodes of a session as long as they belong to one incarnation of the cluster; a restore or recovery starts a new
+/// incarnation. Safe for concurrent use.
+/// </summary>
 internal sealed class PinnedSession(ISessionSource source) : ISessionSource
 {
     /// <summary>The incarnation that was current when this object was made.</summary>
@@ -17,7 +20,10 @@ internal sealed class PinnedSession(ISessionSource source) : ISessionSource
 
     public SessionOwner? Owner => source.Owner;
 
-    /// <summary>Checks that the numbers of this incarnation are valid in another session, which may be that of another client.</summary>
+    /// <summary>
+    /// Checks that the queue ids, offsets and lease tokens of this incarnation are valid in another session, which may be that of another
+    /// client.
+    /// </summary>
     /// <exception cref="IncarnationException">They are not.</exception>
     public void RequireValidIn(PinnedSession other)
     {

@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Client;
 
-/// <summary>The node or client of a session, as work in the background sees it. Safe for concurrent use.</summary>
+/// <summary>The node or client that owns a session, as background work such as lease renewal sees it. Safe for concurrent use.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "Its token is used after the end, and it has no timer or wait handle.")]
 internal sealed class SessionOwner
 {
@@ -21,7 +21,9 @@ internal sealed class SessionOwner
     /// <summary>Logs a failure that no caller receives; null if there is no logger.</summary>
     public Action<WetwareException>? Log { get; set; }
 
-    /// <summary>Reads the conditions of the application's consumers, singletons and queues; null outside a host.</summary>
+    /// <summary>
+    /// Reads the health conditions of the application's consumers, singletons and queues; null outside a .NET generic host.
+    /// </summary>
     public Func<IEnumerable<Protocol.Health.HealthCondition>>? Conditions { get; set; }
 
     /// <summary>The clock of the node, or else that of the system.</summary>
@@ -33,10 +35,12 @@ internal sealed class SessionOwner
     /// <summary>Whether the node has a fault after which it restarts by itself. Commands that it refuses meanwhile wait for that.</summary>
     public bool IsRecovering { get; set; }
 
-    /// <summary>How long a starting node may still look for a cluster before it founds one. Short timeouts count from then.</summary>
+    /// <summary>
+    /// How long a starting node may still look for a cluster before it bootstraps a new one. Short timeouts are extended by this time.
+    /// </summary>
     public TimeSpan UntilFounding => TimeSpan.FromTicks(Math.Max(0, (_foundAfter - TimeProvider.System.GetElapsedTime(_startedAt)).Ticks));
 
-    /// <summary>Learns that the node has started to look for a cluster.</summary>
+    /// <summary>Records that the node has started to look for a cluster, and will bootstrap one after the given time.</summary>
     public void ExpectFounding(TimeSpan after)
     {
         _startedAt = TimeProvider.System.GetTimestamp();

@@ -66,7 +66,7 @@ internal static class SessionParts
 
     /// <summary>Removes all services from a session except those to keep.</summary>
     /// <param name="wire">The session in a message.</param>
-    /// <param name="isKept">Told the name of a service.</param>
+    /// <param name="isKept">Returns whether to keep the service with the given name.</param>
     public static void Keep(Session.Builder wire, Func<string, bool> isKept)
     {
         foreach (var part in s_parts)

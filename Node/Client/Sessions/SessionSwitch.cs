@@ -12,10 +12,10 @@ internal sealed class SessionSwitch : ISessionSource
 {
     private readonly Lock _gate = new();
 
-    /// <summary>Has a <see cref="Waiting"/> for each service.</summary>
+    /// <summary>The placeholder session, which has a <see cref="Waiting"/> for each built-in service.</summary>
     private readonly HeldSession _standIn;
 
-    /// <summary>The same for the services of the application that were asked for. Guarded by the gate.</summary>
+    /// <summary>The placeholders for those services of the application that were asked for. Guarded by <c>_gate</c>.</summary>
     private readonly Dictionary<string, Capability> _extras = new(StringComparer.Ordinal);
 
     private volatile State _state;
@@ -47,7 +47,10 @@ internal sealed class SessionSwitch : ISessionSource
     /// <summary>Whether <see cref="End"/> was called.</summary>
     public bool HasEnded => _state.HasEnded;
 
-    /// <summary>Sends waiting and later calls to a source. It must continue the incarnation of <see cref="Current"/>.</summary>
+    /// <summary>
+    /// Sends waiting and later calls to a source. The source must use the same cluster incarnation (an identity that a restore or recovery
+    /// changes) as <see cref="Current"/>.
+    /// </summary>
     public void Attach(ISessionSource target) => Change(state => new(target, state.Fallback, "", HasEnded: false));
 
     /// <summary>Lets later calls wait.</summary>
@@ -164,7 +167,7 @@ internal sealed class SessionSwitch : ISessionSource
     }
 
     /// <param name="Target">The attached source; null if there is none.</param>
-    /// <param name="Fallback">The services without one.</param>
+    /// <param name="Fallback">The services to use while no source is attached.</param>
     /// <param name="Reason">Why there is none.</param>
     /// <param name="HasEnded">Whether this is the last state.</param>
     private sealed record State(ISessionSource? Target, GrantedServices Fallback, string Reason, bool HasEnded)

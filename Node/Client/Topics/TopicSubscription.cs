@@ -7,7 +7,7 @@ namespace Wetware.Client;
 /// <summary>A subscription to a topic. Disposing it ends the subscription.</summary>
 public sealed class TopicSubscription : IDisposable
 {
-    // The number of unread messages at which the node keeps new ones, and later drops them.
+    // When this many messages are unread, the node buffers new ones, and drops them once its own buffer is full.
     private const int ItemsMax = 256;
 
     private readonly Inflow<TopicMessage> _messages = new(ItemsMax);

@@ -2,7 +2,7 @@ using Wetware.Core.Multiformats;
 
 namespace Wetware.Protocol.Blobs;
 
-/// <summary>Cuts content into a balanced tree of blocks, and joins it again. Several blocks are under way at a time.</summary>
+/// <summary>Cuts content into a balanced tree of blocks, and joins it again. Several blocks are transferred at a time.</summary>
 internal static class BlobTree
 {
     /// <summary>Returns the root when all blocks are stored.</summary>
@@ -54,10 +54,11 @@ internal static class BlobTree
     /// <summary>Writes the content of a blob to a stream.</summary>
     /// <param name="root">The blob.</param>
     /// <param name="get">
-    /// Returns the verified block of an id. It also learns where the block's content starts, and its size if known.
+    /// Returns the verified block of an id. Its other arguments are the offset at which the block's content starts, and the content's size
+    /// if known.
     /// </param>
     /// <param name="destination">Receives the content in order. For <see cref="Stream.Null"/>, a repeated part is read once.</param>
-    /// <param name="progress">Learns the bytes that are written, and the size of the blob.</param>
+    /// <param name="progress">Called with the bytes written so far, and the size of the blob.</param>
     /// <param name="cancellationToken">Cancels the writes.</param>
     public static async Task ReadAsync(
         Cid root,

@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Blobs;
 
-/// <summary>The shape of blobs.</summary>
+/// <summary>The limits on the blocks and trees in which blobs are stored.</summary>
 internal static class Limits
 {
     /// <summary>Bytes of a block, as in IPFS, so that both give a file the same id. Larger ones are refused.</summary>
@@ -12,6 +12,6 @@ internal static class Limits
     /// <summary>Levels of blocks with links, enough for 200 TB. Deeper trees are refused.</summary>
     public const int DepthMax = 4;
 
-    /// <summary>Blocks of one transfer that are under way, which hides the time of a round trip.</summary>
+    /// <summary>The most blocks of one transfer that are in flight. Several at a time hide the round-trip time.</summary>
     public const int Window = 8;
 }

@@ -17,7 +17,7 @@ internal static class TreeBlock
     private const byte DataPartSize = 0x20;
     private const byte FileType = 2;
 
-    // So that the sum of a block's sizes cannot overflow.
+    // The largest size in a link. It keeps the sum of a block's sizes from overflowing.
     private const long SizeMax = 1L << 54;
 
     public static byte[] Encode(IReadOnlyList<BlobLink> links)
@@ -39,8 +39,10 @@ internal static class TreeBlock
         ];
     }
 
-    /// <summary>Invariant: each link has content, so the size of a blob bounds the work of reading it.</summary>
-    /// <exception cref="WetwareException">The block has another form.</exception>
+    /// <summary>
+    /// Decodes the links of an inner block. Invariant: each link has content, so the size of a blob bounds the work of reading it.
+    /// </summary>
+    /// <exception cref="WetwareException">The block is not in the canonical form.</exception>
     public static List<BlobLink> Decode(ReadOnlySpan<byte> block)
     {
         var links = new List<BlobLink>();
@@ -61,7 +63,7 @@ internal static class TreeBlock
             links[i] = links[i] with { Size = ReadNumber(ref data) };
         }
 
-        // The comparison checks all keys and fields that were skipped.
+        // Encoding the links again and comparing the bytes checks all keys and fields that were skipped above.
         return links.Count > 0 && links.TrueForAll(static link => link.Size > 0) && block.SequenceEqual(Encode(links))
             ? links
             : throw Malformed();

@@ -2,10 +2,12 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Protocol.Changes;
 
-/// <summary>What a change would do at the moment of the question. It reserves nothing. Immutable.</summary>
+/// <summary>What a change would do if it were made now. Nothing is reserved, so the real effects can differ. Immutable.</summary>
 public sealed class Assessment
 {
-    /// <summary>The effects that are listed. The mildest ones beyond it are only counted, so that an answer fits into a message.</summary>
+    /// <summary>
+    /// The most effects that are listed. Beyond that, the least severe ones are only counted, so that an answer fits into a message.
+    /// </summary>
     private const int EffectsMax = 2_000;
 
     /// <summary>Creates an assessment.</summary>

@@ -3,7 +3,7 @@ namespace Wetware.Protocol.Changes;
 /// <summary>What an <see cref="Effect"/> reports. The numbers are sent to clients. Later releases add kinds.</summary>
 public enum EffectKind
 {
-    /// <summary>Something could not be checked, or a node of a later release reports a kind that this one lacks.</summary>
+    /// <summary>Something could not be checked, or a node of a later release reports a kind that this release does not know.</summary>
     Unchecked = 0,
 
     /// <summary>Clients or keys gain a right.</summary>
@@ -18,7 +18,7 @@ public enum EffectKind
     /// <summary>Data is lost or becomes unavailable.</summary>
     DataLost = 4,
 
-    /// <summary>A detached program stops or restarts.</summary>
+    /// <summary>A detached program (a WebAssembly program that the cluster keeps running) stops or restarts.</summary>
     ProgramStopped = 5,
 
     /// <summary>Something still depends on a key that is revoked or replaced.</summary>
@@ -27,6 +27,6 @@ public enum EffectKind
     /// <summary>A vote, a replica, a program or a blob moves to another node.</summary>
     Moved = 7,
 
-    /// <summary>A drain cannot move something.</summary>
+    /// <summary>Draining a member cannot move something off it.</summary>
     NotMoved = 8,
 }

@@ -15,7 +15,10 @@ internal sealed class ArchiveCodec
 
     private readonly List<byte> _records = [];
 
-    /// <summary>The messages of a response. Unless they are early, one transaction must enqueue them all.</summary>
+    /// <summary>
+    /// Splits a response into queue messages. Early parts are enqueued ahead of a later message that refers to them by offset. Otherwise,
+    /// one transaction must enqueue all parts.
+    /// </summary>
     public static List<byte[]> Encode(ArchivedResponse response, bool isEarly)
     {
         var parts = new List<byte[]>();
@@ -41,7 +44,7 @@ internal sealed class ArchiveCodec
         return parts;
     }
 
-    /// <summary>The message that stands for early parts.</summary>
+    /// <summary>Creates the message that refers to parts that were enqueued earlier, by their offsets.</summary>
     public static byte[] Refer(IReadOnlyList<ulong> offsets)
     {
         using var message = new MessageBuilder();
@@ -54,7 +57,10 @@ internal sealed class ArchiveCodec
         return message.ToArray();
     }
 
-    /// <summary>The offsets of the parts that a reader gets instead of a stored message; null if it gets the message itself.</summary>
+    /// <summary>
+    /// The offsets of the early parts that a reader gets instead of a stored message; empty if the message is itself an early part, and
+    /// null if the reader gets the message.
+    /// </summary>
     /// <exception cref="DecodeException">The message is malformed.</exception>
     public static ulong[]? PartsInPlaceOf(ReadOnlyMemory<byte> stored)
     {

@@ -7,7 +7,7 @@ namespace Wetware.Protocol.Crawls;
 /// <param name="MediaType">The media type; "warc/revisit" for an unchanged page.</param>
 /// <param name="Digest">The WARC-Payload-Digest; empty for an unchanged page.</param>
 /// <param name="Records">The response or revisit record, the request record and the metadata record. Each is one gzip member.</param>
-/// <param name="ResponseLength">The number of bytes of the first member.</param>
+/// <param name="ResponseLength">The number of bytes of the first gzip member, which is the response or revisit record.</param>
 public sealed record ArchivedResponse(
     string Url,
     ulong FetchedAt,

@@ -1,14 +1,18 @@
 namespace Wetware.Protocol.Crawls;
 
-/// <summary>What the main content of a page favours where a part of it is in doubt.</summary>
+/// <summary>
+/// Whether the extraction of a page's main content favours precision or recall, where it is unclear if a part belongs to that content.
+/// </summary>
 public enum ContentFavor
 {
-    /// <summary>An article loses what surrounds its text. Manuals and lists keep all that may be content.</summary>
+    /// <summary>
+    /// For an article, what surrounds its text is dropped. For manuals and lists, everything that may be content is kept.
+    /// </summary>
     Balance = 0,
 
-    /// <summary>An article is only its body, without its title.</summary>
+    /// <summary>For an article, only its body is kept, without its title.</summary>
     Precision = 1,
 
-    /// <summary>Every page keeps all that may be content.</summary>
+    /// <summary>For every page, everything that may be content is kept.</summary>
     Recall = 2,
 }

@@ -37,7 +37,9 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>Makes the pause at least this many times as long as the last response of the host took; 0 for a fixed pause.</summary>
     public double DelayFactor { get; init; }
 
-    /// <summary>Requests of the whole cluster to one host at a time. A host with a pause gets one.</summary>
+    /// <summary>
+    /// Requests of the whole cluster to one host at a time. A host with a pause between requests gets only one at a time.
+    /// </summary>
     public uint HostRequestsMax { get; init; } = 16;
 
     /// <summary>The largest number of distinct URLs of one host; 0 for no limit.</summary>
@@ -70,12 +72,14 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>Whether to refuse pages whose text is nearly that of a recent page of their host, and to ignore their links.</summary>
     public bool SkipSimilar { get; init; }
 
-    /// <summary>Whether the hosts of a registrable domain share one pace and one budget, and get one request at a time.</summary>
+    /// <summary>
+    /// Whether the hosts of a registrable domain share one pause between requests and one page limit, and get one request at a time.
+    /// </summary>
     public bool ByDomain { get; init; }
 
     /// <summary>
-    /// The number of placement groups that share the frontier, by registrable domain: 1 to 64. The cluster must have as many. Each gets an
-    /// equal share of <see cref="PagesMax"/> and <see cref="WorkersPerNode"/>.
+    /// The number of placement groups (shards) among which the crawl's URLs are divided, by registrable domain: 1 to 64. The cluster must
+    /// have at least that many groups. Each gets an equal share of <see cref="PagesMax"/> and <see cref="WorkersPerNode"/>.
     /// </summary>
     public uint Partitions { get; init; } = 1;
 
@@ -88,7 +92,7 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>The limits for the programs of the account, as in policies.</summary>
     internal IReadOnlyList<string> ProgramLimits { get; init; } = [];
 
-    /// <summary>What is extracted from each page. Needs cluster level 2.</summary>
+    /// <summary>What is extracted from each page. Needs cluster level 2 (the version of the replicated behaviour).</summary>
     public ExtractSettings Extract { get; init; } = ExtractSettings.None;
 
     /// <summary>
@@ -104,7 +108,7 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     public bool CheckFragments { get; init; }
 
     /// <summary>
-    /// Whether <see cref="Include"/> and <see cref="DepthMax"/> spare the assets of pages, if the crawl follows
+    /// Whether <see cref="Include"/> and <see cref="DepthMax"/> do not apply to the assets of pages, if the crawl follows
     /// <see cref="LinkKinds.Assets"/>. Below cluster level 5, they apply to assets too.
     /// </summary>
     public bool PageRequisites { get; init; }
@@ -118,10 +122,12 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// </summary>
     public TimeSpan? HostWait { get; init; }
 
-    /// <summary>The cluster level when the crawl began; 0 for the first.</summary>
+    /// <summary>The cluster level when the crawl began; 0 if that was level 1.</summary>
     internal int Level { get; init; }
 
-    /// <summary>The option of the request that needs the highest cluster level; null if the first level has all of them.</summary>
+    /// <summary>
+    /// The option of the request that needs the highest cluster level; null if level 1 supports all options of the request.
+    /// </summary>
     internal (string Name, int Level)? NewOption =>
         Extract.Favor != ContentFavor.Balance ? ("a preference for precision or recall", FeatureLevel.CrawlQueries)
         : Extract.HasQueries ? ("JSONPath or regular expressions in fields", FeatureLevel.CrawlQueries)

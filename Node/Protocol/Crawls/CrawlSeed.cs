@@ -4,21 +4,25 @@ namespace Wetware.Protocol.Crawls;
 /// <param name="Url">An http or https URL.</param>
 public sealed record CrawlSeed(string Url)
 {
-    /// <summary>Start URLs in one call, so that the longest ones fit one command. Clients send longer lists in parts.</summary>
+    /// <summary>
+    /// The most start URLs in one call, so that even the longest URLs fit into one command. Clients send longer lists in parts.
+    /// </summary>
     internal const int BatchMax = 256;
 
     /// <summary>The number of links that count as followed already.</summary>
     public uint Depth { get; init; }
 
-    /// <summary>What an earlier result says about the version of the page, for a conditional request; empty for nothing.</summary>
+    /// <summary>
+    /// The validators (ETag and Last-Modified) from an earlier result for the page, for a conditional request; empty for none.
+    /// </summary>
     public string Validators { get; init; } = "";
 
     /// <summary>The page on which an earlier crawl found it; empty for none. With one, patterns and depth apply as to a link.</summary>
     public string Referrer { get; init; } = "";
 
     /// <summary>
-    /// Whether the caller has its result from an earlier crawl. It then counts as known, and is not fetched. Below cluster level 4, it is
-    /// fetched like any other.
+    /// Whether the caller has its result from an earlier crawl. It then counts as known, and is not fetched. Below cluster level 4 (the
+    /// version of the replicated behaviour), it is fetched like any other.
     /// </summary>
     public bool IsDone { get; init; }
 }

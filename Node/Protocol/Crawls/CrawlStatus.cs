@@ -34,7 +34,7 @@ public sealed record CrawlStatus(
     /// <summary>Results for URLs whose server failed.</summary>
     public ulong Failed { get; init; }
 
-    /// <summary>Those of the refused URLs that look like traps.</summary>
+    /// <summary>The refused URLs that look like crawler traps, such as endless calendars.</summary>
     public ulong Traps { get; init; }
 
     /// <summary>Bytes of the decompressed bodies.</summary>
@@ -49,7 +49,10 @@ public sealed record CrawlStatus(
     /// <summary>The hosts with the most waiting URLs, if they were asked for.</summary>
     public IReadOnlyList<CrawlHost> Hosts { get; init; } = [];
 
-    /// <summary>The number of placement groups that share the frontier. The counts of each are from a moment of their own.</summary>
+    /// <summary>
+    /// The number of placement groups (shards) among which the crawl's URLs are divided. Each group's counts were read at a different
+    /// moment.
+    /// </summary>
     public uint Partitions { get; init; } = 1;
 
     /// <summary>Whether the crawl will never fetch again.</summary>

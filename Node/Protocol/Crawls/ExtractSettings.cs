@@ -9,19 +9,23 @@ public sealed record ExtractSettings
     /// <summary>The fields of each item.</summary>
     public IReadOnlyList<ExtractField> Fields { get; init; } = [];
 
-    /// <summary>A CSS selector or a JSONPath for the parts that each give an item, and contain its fields; empty for one item a page.</summary>
+    /// <summary>
+    /// A CSS selector or a JSONPath for the parts that each give an item, and contain its fields; empty for one item per page.
+    /// </summary>
     public string Each { get; init; } = "";
 
     /// <summary>
     /// If there are any, only pages whose final URL matches one of these patterns give items. The links of the others are still followed.
-    /// Needs cluster level 4.
+    /// Needs cluster level 4 (the version of the replicated behaviour).
     /// </summary>
     public IReadOnlyList<string> Pages { get; init; } = [];
 
     /// <summary>Parts of the page that each item gets as further fields.</summary>
     public PageParts Parts { get; init; }
 
-    /// <summary>What the main content favours where a part of a page is in doubt. Another value than the default needs cluster level 8.</summary>
+    /// <summary>
+    /// Whether the extraction of the main content favours precision or recall. Any value but the default needs cluster level 8.
+    /// </summary>
     public ContentFavor Favor { get; init; }
 
     /// <summary>The name of a page handler that the nodes have in their options. It takes the place of the other settings.</summary>
@@ -37,7 +41,7 @@ public sealed record ExtractSettings
             .. Enum.GetValues<PageParts>().Where(part => (Parts & part) != 0).Select(static part => part.ToString().ToLowerInvariant()),
         ];
 
-    /// <summary>Whether a field has more than a CSS selector.</summary>
+    /// <summary>Whether a selector uses JSONPath or a regular expression, and not only CSS.</summary>
     internal bool HasQueries =>
         Fields
             .Select(static one => one.Selector)

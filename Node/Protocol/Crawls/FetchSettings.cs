@@ -12,7 +12,9 @@ public sealed record FetchSettings
     /// <summary>The crawler's name in robots.txt, X-Robots-Tag and meta elements; empty for the name in the user agent.</summary>
     public string RobotsName { get; init; } = "";
 
-    /// <summary>The name that applies. "mybot/1.0" and "Mozilla/5.0 (compatible; mybot/1.0)" both give "mybot".</summary>
+    /// <summary>
+    /// The crawler's effective name for robots rules. "mybot/1.0" and "Mozilla/5.0 (compatible; mybot/1.0)" both give "mybot".
+    /// </summary>
     public string ProductToken => RobotsName.Length > 0 ? RobotsName : TokenOf(UserAgent.Split("compatible;")[^1].TrimStart());
 
     /// <summary>How robots.txt is read.</summary>
@@ -21,7 +23,9 @@ public sealed record FetchSettings
     /// <summary>Bytes of a body, before and after decompression. A longer body is cut, and its result says so.</summary>
     public int BodyBytesMax { get; init; } = 16 << 20;
 
-    /// <summary>Distinct links of a page; by default those of a full sitemap. The result counts the links beyond them.</summary>
+    /// <summary>
+    /// The most distinct links of a page; by default as many as a full sitemap has. Further links are dropped, and the result counts them.
+    /// </summary>
     public int LinksMax { get; init; } = 50_000;
 
     /// <summary>The time for one request, from the name's lookup to the body's last byte.</summary>
@@ -56,14 +60,17 @@ public sealed record FetchSettings
 
     /// <summary>
     /// Addresses that are not public and may be fetched: "loopback", "private", a network such as "10.1.0.0/16", an address, or an address
-    /// with a port. All other such addresses are refused, also those of start pages.
+    /// with a port. All other non-public addresses are refused, even those of start pages.
     /// </summary>
     public IReadOnlyList<string> AllowedNetworks { get; init; } = [];
 
     /// <summary>Root certificates in PEM, which are trusted instead of the operating system's; empty for the system's.</summary>
     public string TrustedRoots { get; init; } = "";
 
-    /// <summary>Headers and credentials, each for one site. The cluster keeps them until the crawl ends. Needs cluster level 2.</summary>
+    /// <summary>
+    /// Headers and credentials, each for one site. The cluster keeps them until the crawl ends. Needs cluster level 2 (the version of the
+    /// replicated behaviour).
+    /// </summary>
     public IReadOnlyList<SiteHeader> Headers { get; init; } = [];
 
     /// <summary>The cookies with which the crawl begins. The cluster keeps them until it ends. Needs cluster level 2.</summary>

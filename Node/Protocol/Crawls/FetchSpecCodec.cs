@@ -5,7 +5,10 @@ namespace Wetware.Protocol.Crawls;
 /// <summary>Encodes and decodes the fetch settings of a crawl: <c>fetch.capnp</c>.</summary>
 internal static class FetchSpecCodec
 {
-    /// <summary>Entries of a list, more than fit the options of a crawl. Empty ones take no room in a message, but on the heap.</summary>
+    /// <summary>
+    /// The most entries in a list, which is more than the options of a crawl can hold. The limit is needed because empty entries take no
+    /// space in a message, but do on the heap.
+    /// </summary>
     private const int EntriesMax = 4096;
 
     public static void Write(Wire.FetchSpec.Builder wire, FetchSettings settings)

@@ -24,7 +24,7 @@ public sealed record PageItem
     /// <summary>Whether one of the redirects was temporary, so the URL has not moved for good.</summary>
     public bool IsRedirectTemporary { get; init; }
 
-    /// <summary>Whether nothing names the URL, and the crawl has only tried the usual place of a robots.txt or a sitemap.</summary>
+    /// <summary>Whether no page links to the URL, and the crawl has only tried the usual place of a robots.txt or a sitemap.</summary>
     public bool IsGuess { get; init; }
 
     /// <summary>The number of attempts, including this one.</summary>
@@ -39,7 +39,7 @@ public sealed record PageItem
     /// <summary>The length of the decompressed body in bytes.</summary>
     public ulong Length { get; init; }
 
-    /// <summary>The SHA-256 of the decompressed body; empty if there is no body.</summary>
+    /// <summary>The SHA-256 of the decompressed body; empty unless the fetch succeeded with a 2xx status.</summary>
     public ReadOnlyMemory<byte> ContentHash { get; init; }
 
     /// <summary>The number of distinct links in scope.</summary>
@@ -72,7 +72,7 @@ public sealed record PageItem
     /// <summary>Whether the page asks not to be archived.</summary>
     public bool NoArchive { get; init; }
 
-    /// <summary>Whether the body exceeded a limit. Then length, hash and links are those of its start.</summary>
+    /// <summary>Whether the body exceeded a limit. Then length, hash and links are those of the part that was read.</summary>
     public bool IsBodyCut { get; init; }
 
     /// <summary>The number of links that were dropped because the page exceeded a limit.</summary>
@@ -102,7 +102,7 @@ public sealed record PageItem
     /// <summary>In a link check, the URLs to which the page links.</summary>
     public IReadOnlyList<string> Targets { get; init; } = [];
 
-    /// <summary>In a check of fragments, the links of the page that have one.</summary>
+    /// <summary>In a check of fragments, the links of the page that have a fragment.</summary>
     public IReadOnlyList<string> FragmentTargets { get; init; } = [];
 
     /// <summary>In a check of fragments, the ids and named anchors of the page; null if it is not HTML, or has too many.</summary>

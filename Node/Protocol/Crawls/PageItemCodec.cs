@@ -8,7 +8,7 @@ namespace Wetware.Protocol.Crawls;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PageItemCodec
 {
-    /// <summary>The counts that every release writes. That of sign-out links follows them.</summary>
+    /// <summary>The number of counts of skipped links that every release writes. The count of sign-out links follows them.</summary>
     private const int SkipReasons = 6;
 
     /// <summary>Encodes a page item.</summary>

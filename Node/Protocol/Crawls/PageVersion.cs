@@ -4,7 +4,10 @@ using System.Text;
 
 namespace Wetware.Protocol.Crawls;
 
-/// <summary>The version of a page that an earlier crawl saw. As text, it is the validators of a start URL.</summary>
+/// <summary>
+/// The version of a page that an earlier crawl saw. Its text form is what a start URL carries in its Validators property, for a conditional
+/// request.
+/// </summary>
 /// <param name="ETag">The ETag header, or empty.</param>
 /// <param name="LastModified">The Last-Modified header, or empty.</param>
 /// <param name="FetchedAt">When the body was last fetched, in Unix milliseconds.</param>

@@ -4,7 +4,8 @@ namespace Wetware.Protocol.Crawls;
 
 /// <summary>A request header for one site. Its value is a secret: it is in no log, status or archive.</summary>
 /// <param name="Site">
-/// An origin such as "https://example.org:8443". One with http and no port also covers https. A redirect elsewhere gets no header.
+/// An origin such as "https://example.org:8443". An http origin without a port also covers https. The header is not sent after a redirect
+/// to another site.
 /// </param>
 /// <param name="Name">The name of the header.</param>
 /// <param name="Value">Its value.</param>

@@ -3,10 +3,12 @@ using Wetware.Capnp;
 
 namespace Wetware.Protocol.Health;
 
-/// <summary>Encodes and decodes conditions.</summary>
+/// <summary>Encodes and decodes health conditions.</summary>
 internal static class ConditionCodec
 {
-    /// <summary>Characters of a message that are sent. It can quote an exception of the application.</summary>
+    /// <summary>
+    /// The most characters of a condition's message that are sent. The message can quote an exception of the application.
+    /// </summary>
     private const int MessageCharsMax = 2_000;
 
     public static void Write(StructListBuilder<Wire.HealthCondition.Builder> list, IReadOnlyList<HealthCondition> conditions)

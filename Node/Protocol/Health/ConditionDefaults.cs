@@ -1,6 +1,8 @@
 namespace Wetware.Protocol.Health;
 
-/// <summary>The severity and the remedy of each kind of condition, unless its source knows better.</summary>
+/// <summary>
+/// The default severity and remedy of each kind of health condition. The code that reports a condition can override them.
+/// </summary>
 internal static class ConditionDefaults
 {
     public static (ConditionSeverity Severity, string Remedy) Of(ConditionKind kind) =>
@@ -49,7 +51,7 @@ internal static class ConditionDefaults
             ConditionKind.Unreachable => (ConditionSeverity.Warning, "start it with another '--advertise'"),
             ConditionKind.MemberFailed => (ConditionSeverity.Warning, "run 'ww status' on that member"),
             ConditionKind.DuplicateMember => (ConditionSeverity.Warning, "give each process its own data folder and key"),
-            // A warning would degrade all other copies during each restart.
+            // Only Info: a warning would mark all other instances of the application as degraded during each restart.
             ConditionKind.VoterDown => (ConditionSeverity.Info, "start it; if it is gone for good, run 'ww member remove'"),
             ConditionKind.OpenAccess => (ConditionSeverity.Info, "set an authority or an allow list; see docs/operate/security.md"),
             ConditionKind.JobFailed => (ConditionSeverity.Error, "read the node's log; a restart starts the job again"),
@@ -63,7 +65,7 @@ internal static class ConditionDefaults
             ConditionKind.MachineUnreadableEntries => (ConditionSeverity.Warning, "if they were accepted, deploy a build that reads them"),
             ConditionKind.MachineUnregistered => (ConditionSeverity.Warning, "register the machine, or remove it"),
             ConditionKind.MachineOutdated => (ConditionSeverity.Error, "deploy a build with the current version"),
-            // A warning would degrade all copies during the rollout of a new machine.
+            // Only Info: a warning would mark all instances of the application as degraded during the rollout of a new state machine.
             ConditionKind.MachineUnderReplicated => (ConditionSeverity.Info, "register the machine on three nodes"),
             ConditionKind.MachineUpgradeHeld => (ConditionSeverity.Info, "run 'ww machine upgrade', or roll back"),
             ConditionKind.ConsumerFailing => (ConditionSeverity.Error, "deploy a handler that works, or restore its queue or its right"),

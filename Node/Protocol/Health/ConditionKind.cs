@@ -3,7 +3,7 @@ namespace Wetware.Protocol.Health;
 /// <summary>What a <see cref="HealthCondition"/> reports. The numbers are sent to other nodes. Later releases add kinds.</summary>
 public enum ConditionKind
 {
-    /// <summary>A node of another release reports something that this one has no kind for.</summary>
+    /// <summary>A node of another release reports a kind that this release does not know.</summary>
     Unknown = 0,
 
     /// <summary>The node starts, restarts or has stopped.</summary>
@@ -12,7 +12,7 @@ public enum ConditionKind
     /// <summary>The node is stopping, and hands its votes over.</summary>
     Stopping = 2,
 
-    /// <summary>The log has failed, so the node takes part in no group.</summary>
+    /// <summary>The log has failed, so the node takes part in no Raft group.</summary>
     ConsensusStopped = 3,
 
     /// <summary>The replica knows no leader.</summary>
@@ -21,13 +21,13 @@ public enum ConditionKind
     /// <summary>The node has asked its peers in vain for a leader that admits it.</summary>
     NotJoined = 5,
 
-    /// <summary>The replica lacks committed entries.</summary>
+    /// <summary>The replica has not yet received all committed entries.</summary>
     CatchingUp = 6,
 
     /// <summary>The replica has lost acknowledged entries, and does not vote until it has them again.</summary>
     LogRepairing = 7,
 
-    /// <summary>The node lacks a replica or a vote that is planned for it.</summary>
+    /// <summary>The node does not yet have a replica or a vote that is planned for it.</summary>
     ReplicaPending = 8,
 
     /// <summary>The node's disk is full.</summary>
@@ -51,10 +51,10 @@ public enum ConditionKind
     /// <summary>Replicas have different states at the same index.</summary>
     DigestMismatch = 15,
 
-    /// <summary>A replica has committed entries that its leader lacks.</summary>
+    /// <summary>A replica has committed entries that are missing from its leader's log.</summary>
     LogForked = 16,
 
-    /// <summary>The replica serves nothing, because others continue its group.</summary>
+    /// <summary>The replica serves nothing, because its group was recovered, and continues on other replicas.</summary>
     Superseded = 17,
 
     /// <summary>Another cluster has the same name.</summary>
@@ -66,22 +66,22 @@ public enum ConditionKind
     /// <summary>No member can connect to a node.</summary>
     Unreachable = 20,
 
-    /// <summary>Another voter answers, but takes no messages.</summary>
+    /// <summary>Another voter answers, but accepts no Raft messages.</summary>
     MemberFailed = 21,
 
     /// <summary>Two processes have the same identity.</summary>
     DuplicateMember = 22,
 
-    /// <summary>Every host that can reach the node can join.</summary>
+    /// <summary>The cluster is open: every host that can reach the node can join.</summary>
     OpenAccess = 23,
 
     /// <summary>A background job has died, or keeps failing.</summary>
     JobFailed = 24,
 
-    /// <summary>A group needs a member that is to stop.</summary>
+    /// <summary>A member is about to stop, but a Raft group cannot do without it.</summary>
     StopUnsafe = 25,
 
-    /// <summary>The replica of a machine has failed, and applies no entries.</summary>
+    /// <summary>The replica of an application's state machine has failed, and applies no entries.</summary>
     MachineStopped = 26,
 
     /// <summary>The code of a machine does not return.</summary>
@@ -99,16 +99,16 @@ public enum ConditionKind
     /// <summary>A snapshot of a machine does not load to the state that was saved.</summary>
     MachineSnapshotInvalid = 31,
 
-    /// <summary>A replay has met commands that this build cannot read.</summary>
+    /// <summary>While replaying its log, a machine has found commands that this build cannot read.</summary>
     MachineUnreadableEntries = 32,
 
-    /// <summary>The node stores a machine whose code it lacks.</summary>
+    /// <summary>The node stores the data of a machine, but its application has not registered the machine's code.</summary>
     MachineUnregistered = 33,
 
     /// <summary>The node's build of a machine is older than the version of its group.</summary>
     MachineOutdated = 34,
 
-    /// <summary>All replicas have a newer version, and the switch waits for an order.</summary>
+    /// <summary>All replicas of a machine have a newer version, and the switch to it waits for an operator.</summary>
     MachineUpgradeHeld = 35,
 
     /// <summary>A client has no connection to a node.</summary>
@@ -117,19 +117,21 @@ public enum ConditionKind
     /// <summary>Another voter of one of the node's groups does not run.</summary>
     VoterDown = 37,
 
-    /// <summary>The cluster has had no command for hours, or its clocks are wrong. That time does not count for deletion yet.</summary>
+    /// <summary>
+    /// The cluster has had no command for hours, or its clocks are wrong. That gap does not count towards the expiry of data yet.
+    /// </summary>
     ClockGap = 38,
 
     /// <summary>The replicated clock is ahead of the members' clocks, and dates are converted.</summary>
     ClockAhead = 39,
 
-    /// <summary>The node's clock does not show the date of the cluster.</summary>
+    /// <summary>The node's clock differs from the cluster's date.</summary>
     ClockSkew = 40,
 
-    /// <summary>A placement group has lost its majority.</summary>
+    /// <summary>A placement group (a shard) has lost its majority.</summary>
     GroupUnavailable = 41,
 
-    /// <summary>Committed messages wait for a queue of another placement group.</summary>
+    /// <summary>Committed messages cannot be passed on to their queue in another placement group.</summary>
     OutboxBlocked = 42,
 
     /// <summary>A recurring publish cannot publish an occurrence that is due.</summary>
@@ -162,16 +164,16 @@ public enum ConditionKind
     /// <summary>The certificate of a node, or of a client that has been seen, has expired. The other nodes refuse that peer.</summary>
     CertificateExpired = 81,
 
-    /// <summary>A voter that a group lacks runs, but one of the two nodes does not let the other in.</summary>
+    /// <summary>A Raft group is missing a voter that runs, because one of the two nodes refuses the other's connection.</summary>
     LinkRefused = 90,
 
-    /// <summary>No packet comes back from a voter that a group lacks.</summary>
+    /// <summary>A Raft group is missing a voter from which no packet comes back.</summary>
     LinkUnreachable = 91,
 
     /// <summary>The link to a member carries small packets, but not large ones.</summary>
     LinkLosesLargePackets = 92,
 
-    /// <summary>The host of a voter that a group lacks answers, but its process does not run, or is frozen.</summary>
+    /// <summary>A Raft group is missing a voter whose host answers, but whose process does not run, or is frozen.</summary>
     MemberStopped = 93,
 
     /// <summary>The disk of another member is full or hangs.</summary>

@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Protocol.Health;
 
 /// <summary>One fact about the health of a node. Probes, commands, the dashboard and metrics all derive from these.</summary>
-/// <param name="Kind">What is the case.</param>
+/// <param name="Kind">The kind of condition.</param>
 /// <param name="Subject">What it is about.</param>
 /// <param name="Message">The details, for people. The wording can change in any release.</param>
 public sealed record HealthCondition(ConditionKind Kind, ConditionSubject Subject, string Message)
@@ -18,7 +18,8 @@ public sealed record HealthCondition(ConditionKind Kind, ConditionSubject Subjec
     public NodeId Replica { get; init; }
 
     /// <summary>
-    /// Whether a part of the application has never worked on this copy, so that the copy is not ready even if it has been. Not sent.
+    /// Whether a part of the application has never worked in this instance. The instance then counts as not ready, even if it was ready
+    /// before. This value is not sent to other nodes.
     /// </summary>
     internal bool StopsRollout { get; init; }
 }

@@ -4,19 +4,25 @@ using System.Buffers.Binary;
 namespace Wetware.Protocol.Machines;
 
 /// <summary>
-/// What travels with a command in <see cref="MachineRequestKind.ExecuteTagged"/> and <see cref="MachineRequestKind.Admitted"/>. The status
-/// byte of its item has flags: whether the fields precede the command, in little-endian order, <see cref="IsValidated"/>,
-/// <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>, and whether the fields end with an <see cref="Alias"/>.
+/// The metadata of a state machine's command in <see cref="MachineRequestKind.ExecuteTagged"/> and
+/// <see cref="MachineRequestKind.Admitted"/>. The status byte of its item has flags: whether the fields precede the command, in
+/// little-endian order, <see cref="IsValidated"/>, <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>, and whether the fields end
+/// with an <see cref="Alias"/>.
 /// </summary>
 /// <param name="Version">The version in which the client has written the command.</param>
-/// <param name="Needed">The version that the group must have; <see cref="Unreadable"/> if the reason takes the place of the command.</param>
+/// <param name="Needed">
+/// The version of the machine that the command needs. It is <see cref="Unreadable"/> if the command could not be read; the reason then
+/// replaces the command's bytes.
+/// </param>
 /// <param name="Key">The hash of its idempotency key; 0 for none.</param>
 /// <param name="KeySeconds">How long the machine remembers that key.</param>
 internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key = default, uint KeySeconds = 0)
 {
     public const int Unreadable = 0;
 
-    /// <summary>Added to the status of a result that is that of an earlier command.</summary>
+    /// <summary>
+    /// A flag in the status of a result. It marks a result that is replayed from an earlier command with the same idempotency key.
+    /// </summary>
     public const int ReplayMark = 0x80;
 
     private const int FieldBytes = 28;
@@ -33,13 +39,19 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     /// <summary>Whether an <see cref="ICommandValidator"/> has accepted the command.</summary>
     public bool IsValidated { get; init; }
 
-    /// <summary>Whether the caller understands <see cref="ReplayMark"/>. It is sent only from cluster level 5 on.</summary>
+    /// <summary>
+    /// Whether the caller understands <see cref="ReplayMark"/>. It is sent only from cluster level 5 (the version of the replicated
+    /// behaviour) on.
+    /// </summary>
     public bool MarksReplay { get; init; }
 
     /// <summary>The hash that the key has when its account sends it over HTTP; 0 for none. Needs cluster level 7.</summary>
     public UInt128 Alias { get; init; }
 
-    /// <summary>Whether an argument that the context refuses fails the command instead of the machine. Set from cluster level 8 on.</summary>
+    /// <summary>
+    /// Whether an invalid argument to the machine's context, such as a bad timer name, fails only the command instead of stopping the
+    /// machine. Set from cluster level 8 on.
+    /// </summary>
     public bool RejectsBadEffects { get; init; }
 
     public bool HasFields => Version != 1 || Needed != 1 || Key != UInt128.Zero;

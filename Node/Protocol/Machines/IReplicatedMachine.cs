@@ -7,7 +7,7 @@ namespace Wetware.Protocol.Machines;
 /// </summary>
 /// <remarks>
 /// The methods that take a <see cref="MachineContext"/> must be deterministic: their effects may depend only on the state, their arguments
-/// and the context. An exception of their own stops the replica at that entry, until its node starts again.
+/// and the context. An exception that their own code throws stops the replica at that entry, until its node starts again.
 /// </remarks>
 public interface IReplicatedMachine
 {
@@ -24,17 +24,22 @@ public interface IReplicatedMachine
 
     /// <summary>Writes the whole state. The replica applies no command meanwhile.</summary>
     /// <param name="output">Receives a snapshot of any size.</param>
-    /// <param name="version">The version of the group. Every build that has this version must be able to load the snapshot.</param>
+    /// <param name="version">
+    /// The version of the machine that its Raft group has switched to. Every build that supports this version must be able to load the
+    /// snapshot.
+    /// </param>
     void Save(Stream output, int version);
 
     /// <summary>Reads a snapshot into a new instance.</summary>
     /// <param name="input">What <see cref="Save"/> has written, on any replica.</param>
-    /// <param name="version">The version that it was given.</param>
+    /// <param name="version">The version that was passed when the snapshot was saved.</param>
     void Load(Stream input, int version);
 
     /// <summary>Takes a copy of the state, so that it is saved in the background while the replica applies commands.</summary>
     /// <param name="version">The version of the group.</param>
-    /// <returns>What writes the copy like <see cref="Save"/>, on another thread; null to use <see cref="Save"/>.</returns>
+    /// <returns>
+    /// A function that writes the copy like <see cref="Save"/>, and is called on another thread; null to use <see cref="Save"/>.
+    /// </returns>
     Action<Stream>? Capture(int version) => null;
 
     /// <summary>Called through the log, once the time of a timer has come.</summary>

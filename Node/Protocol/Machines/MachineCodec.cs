@@ -57,6 +57,6 @@ internal static class MachineCodec
             Severity = HasOnlyText(wire) ? ConditionSeverity.Error : (ConditionSeverity)wire.Severity,
         };
 
-    /// <summary>Releases up to 0.3.3 send no kind.</summary>
+    /// <summary>Whether a replica's trouble has a text but no kind of condition, as releases up to 0.3.3 send it.</summary>
     private static bool HasOnlyText(MachineService.Replica.Reader wire) => wire.Condition == 0 && !wire.Trouble.Utf8.IsEmpty;
 }

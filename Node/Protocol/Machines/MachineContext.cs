@@ -6,7 +6,8 @@ namespace Wetware.Protocol.Machines;
 public abstract class MachineContext
 {
     /// <summary>
-    /// The index of the log entry. It is no id of a command, because those of one batch share it; see <see cref="CommandNumber"/>.
+    /// The index of the log entry. It does not identify a command, because the commands of one batch share it; see
+    /// <see cref="CommandNumber"/>.
     /// </summary>
     public abstract LogIndex Index { get; }
 
@@ -14,19 +15,22 @@ public abstract class MachineContext
     /// The number of the command in the life of the machine, from 1 on, without gaps. Rejected commands count. Outside
     /// <see cref="IReplicatedMachine.Apply"/>, it is that of the last command.
     /// </summary>
-    /// <remarks>A context of a test that does not override it has one command in each entry.</remarks>
+    /// <remarks>By default, as in a test's context, each entry has one command, so this equals the index.</remarks>
     public virtual ulong CommandNumber => Index.Value;
 
-    /// <summary>When the leader took the entry, to the millisecond. It never goes back.</summary>
+    /// <summary>When the leader accepted the entry, to the millisecond. It never goes back.</summary>
     public abstract DateTimeOffset Time { get; }
 
     /// <summary>
-    /// The same moment in the calendar. It is <see cref="Time"/>, unless the system clocks were ahead and have been set back; then it goes back
-    /// with them. Use it with the dates of clients, and <see cref="Time"/> for durations.
+    /// The same moment in the calendar. It is <see cref="Time"/>, unless the system clocks were ahead and have been set back; then this
+    /// date goes back with them. Use it with the dates of clients, and <see cref="Time"/> for durations.
     /// </summary>
     public virtual DateTimeOffset Date => Time;
 
-    /// <summary>The version of the group. A newer build must behave like this version until the group switches.</summary>
+    /// <summary>
+    /// The version of the machine that its Raft group has switched to. A newer build must behave like this version until the group
+    /// switches.
+    /// </summary>
     public abstract int Version { get; }
 
     /// <summary>The version in which the client has written the command; by default 1. It is never above <see cref="Version"/>.</summary>
@@ -35,7 +39,10 @@ public abstract class MachineContext
     /// <summary>Whether an <see cref="ICommandValidator"/> has accepted the command, so that no build may skip it.</summary>
     internal virtual bool IsValidated => false;
 
-    /// <summary>Whether a reply that cannot be serialized fails the command instead of the machine, as from cluster level 8 on.</summary>
+    /// <summary>
+    /// Whether a reply that cannot be serialized fails only the command instead of stopping the machine. True from cluster level 8 (the
+    /// version of the replicated behaviour) on.
+    /// </summary>
     internal virtual bool RejectsBadReplies => false;
 
     /// <summary>
@@ -62,17 +69,23 @@ public abstract class MachineContext
     /// <summary>Fails the call of the client instead of replying. It undoes nothing, so reject a command before it has an effect.</summary>
     public abstract void Reject(string reason);
 
-    /// <summary>Publishes a message with <see cref="MessageOptions"/>. A context of a test gets it without them.</summary>
+    /// <summary>
+    /// Publishes a message with <see cref="MessageOptions"/>. By default, as in a test's context, the options are dropped.
+    /// </summary>
     internal virtual void PublishWith(string queue, ReadOnlySpan<byte> payload, in MessageOptions options) => Publish(queue, payload);
 
     /// <summary>Returns the exception for options of a message that break a rule.</summary>
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Usage", "MA0015", Justification = "The rule names the option.")]
     internal virtual ArgumentException RefuseOptions(string rule) => new(rule);
 
-    /// <summary>Rejects a command that this build cannot read, and of which the log does not say whether another build could.</summary>
-    /// <remarks>Replies are replicated state, and the text of an exception may differ between builds.</remarks>
+    /// <summary>
+    /// Rejects a command that this build cannot read, if the log does not record that a validator has accepted the command.
+    /// </summary>
+    /// <remarks>
+    /// The reason is a fixed text, because replies are replicated state, and the text of an exception may differ between builds.
+    /// </remarks>
     internal virtual void RejectUnreadable() => Reject("its serializer cannot read it");
 
-    /// <summary>Rejects a command for its reply, unless the machine has given a reason of its own.</summary>
+    /// <summary>Rejects a command because its reply is invalid, unless the machine has already given a reason of its own.</summary>
     internal virtual void RejectReply(string reason) => Reject(reason);
 }

@@ -17,19 +17,21 @@ public static class MachineLimits
     /// <summary>Bytes of the answer to a query. With a larger one, the query fails.</summary>
     public const int AnswerBytesMax = 4 << 20;
 
-    /// <summary>Bytes of published messages that wait for their queues. From there on, commands are refused.</summary>
+    /// <summary>Bytes of published messages that wait for their queues. At this limit, commands are refused.</summary>
     public const long UnpublishedBytesMax = 64L << 20;
 
     /// <summary>Characters of an idempotency key.</summary>
     public const int IdempotencyKeyCharsMax = IdempotencyRules.KeyCharsMax;
 
-    /// <summary>Bytes of idempotency keys with their replies. From there on, commands with a new key are refused until some expire.</summary>
+    /// <summary>
+    /// Bytes of idempotency keys with their replies. At this limit, commands with a new key are refused until some expire.
+    /// </summary>
     public const long IdempotencyBytesMax = 256L << 20;
 
     /// <summary>Commands in a batch, so that its first caller does not wait long for the last. Further ones must be sent again.</summary>
     internal const int BatchCommandsMax = 2_048;
 
-    /// <summary>Timers that one entry fires. The others wait for the next entries, so that commands pass between them.</summary>
+    /// <summary>The most timers that one log entry fires. The others wait for later entries, so that commands can run in between.</summary>
     internal const int TimersPerEntryMax = 1_024;
 
     /// <summary>Bytes of an encoded request: the largest command with its frame.</summary>

@@ -10,7 +10,10 @@ namespace Wetware.Protocol.Machines;
 /// </param>
 public sealed record MachineRegistration(string Name, Func<IReplicatedMachine> Create)
 {
-    /// <summary>The highest version that this build has, from 1. The group switches to it once all its members have it.</summary>
+    /// <summary>
+    /// The highest version of the machine that this build supports, from 1. The machine's Raft group switches to it once all its members
+    /// support it.
+    /// </summary>
     public int Version { get; init; } = 1;
 
     /// <summary>The number of replicas that its group gets if enough nodes register it: 3 or 5. The first registration decides.</summary>

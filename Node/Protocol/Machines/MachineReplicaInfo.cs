@@ -22,10 +22,10 @@ public sealed record MachineReplicaInfo(NodeId Node)
     /// <summary>The size of its last snapshot.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Why it has stopped, is behind, differs from the others, or does not answer; empty if all is well.</summary>
+    /// <summary>Why it has stopped, is behind, differs from the others, or does not answer; empty if the replica is healthy.</summary>
     public string Trouble { get; init; } = "";
 
-    /// <summary>The kind of its worst condition; null if it has none.</summary>
+    /// <summary>The kind of its worst health condition; null if it has none.</summary>
     public ConditionKind? Condition { get; init; }
 
     /// <summary>The severity of that condition.</summary>

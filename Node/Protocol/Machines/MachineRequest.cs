@@ -6,10 +6,11 @@ namespace Wetware.Protocol.Machines;
 
 /// <summary>
 /// The header of a log entry or a query for a state machine of the application. It is encoded as "WWM", the kind, and the fields in
-/// little-endian order, followed by a body. No Cap'n Proto message starts like that, so the queue machine of the group can share its log.
+/// little-endian order, followed by a body. No Cap'n Proto message starts like that, so the state machine of the queues can share the Raft
+/// group's log.
 /// </summary>
 /// <param name="Kind">The kind, which gives the other fields their meaning.</param>
-/// <param name="Session">A command session; 0 for none.</param>
+/// <param name="Session">A command session, the state by which the machine recognizes retries; 0 for none.</param>
 /// <param name="Number">The number of the request in its session.</param>
 /// <param name="Account">The account that opens a session; 0 for the cluster itself.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -24,7 +25,10 @@ public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Sess
     /// <summary>Whether the body has commands.</summary>
     internal bool HasCommands => Kind is MachineRequestKind.Execute or MachineRequestKind.ExecuteTagged or MachineRequestKind.Admitted;
 
-    /// <summary>The value for the account field of a tick or a checkpoint, which carries the cluster level from level 8 on.</summary>
+    /// <summary>
+    /// The value for the account field of a tick or a checkpoint, which carries the cluster level (the version of the replicated behaviour)
+    /// from level 8 on, and 0 below.
+    /// </summary>
     internal static uint MarkOf(int level) => level >= FeatureLevel.RejectedEffects ? (uint)level : 0;
 
     /// <summary>Whether some bytes start with such a header.</summary>
@@ -50,7 +54,7 @@ public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Sess
         output.Advance(ItemBytes + item.Length);
     }
 
-    /// <summary>Takes the first item off some. Returns false if no whole one is left.</summary>
+    /// <summary>Reads the first item of a body or a reply, and advances past it. Returns false if no complete item is left.</summary>
     public static bool TryReadItem(scoped ref ReadOnlySpan<byte> items, out ReadOnlySpan<byte> item, out MachineStatus status)
     {
         var length = items.Length < ItemBytes ? -1 : BinaryPrimitives.ReadInt32LittleEndian(items[1..]);

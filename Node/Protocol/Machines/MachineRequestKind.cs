@@ -6,34 +6,45 @@ namespace Wetware.Protocol.Machines;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum MachineRequestKind
 {
-    /// <summary>Advances the clock, which fires timers. From cluster level 8 on, the account is the level.</summary>
+    /// <summary>
+    /// Advances the clock, which fires timers. From cluster level 8 (the version of the replicated behaviour) on, the Account field holds
+    /// that level.
+    /// </summary>
     Tick = 0,
 
-    /// <summary>Opens a command session. The number is a random one. The reply has the session in eight bytes, little-endian.</summary>
+    /// <summary>
+    /// Opens a command session, by which the machine recognizes retries. The Number field is random. The reply is the session's id in eight
+    /// bytes, little-endian.
+    /// </summary>
     OpenSession = 1,
 
     /// <summary>
-    /// Applies the commands in the body, once for the number in the session. The reply has a result for each that was applied.
+    /// Applies the commands in the body, once for each pair of Session and Number. The reply has a result for each command that was
+    /// applied.
     /// </summary>
     Execute = 2,
 
     /// <summary>
-    /// Starts the machine whose name is the body, or switches it to a higher version: the number. The account is the cluster level.
+    /// Starts the machine whose name is the body, or switches it to the higher version in the Number field. The Account field holds the
+    /// cluster level.
     /// </summary>
     Switch = 3,
 
-    /// <summary>Says that the published messages before the number have been passed on.</summary>
+    /// <summary>
+    /// Records that the machine's published messages numbered below the Number field have been passed on to their queues.
+    /// </summary>
     Published = 4,
 
     /// <summary>
-    /// Compares the last digest with that of the proposer, and takes a new one. The session is its index, the number its value.
+    /// Compares the replica's last digest (a hash of the state) with the proposer's, and takes a new one. The Session field holds the log
+    /// index of the proposer's digest, and Number its value.
     /// </summary>
     Compare = 5,
 
-    /// <summary>The query in the body. It is no log entry.</summary>
+    /// <summary>Answers the query in the body. It does not enter the log.</summary>
     Query = 6,
 
-    /// <summary>Asks a replica for its state. It is no log entry.</summary>
+    /// <summary>Asks a replica for its status. It does not enter the log.</summary>
     Status = 7,
 
     /// <summary>
@@ -41,18 +52,22 @@ public enum MachineRequestKind
     /// </summary>
     ExecuteTagged = 8,
 
-    /// <summary>Like <see cref="Execute"/>, with what a replica has decided about each command before it proposed them.</summary>
+    /// <summary>
+    /// Like <see cref="Execute"/>, and each command carries the result of the validation that a replica made before proposing it.
+    /// </summary>
     Admitted = 9,
 
     /// <summary>
-    /// Makes each replica note its checksum and its digest. The number is that of the voters, and the account as in a tick.
+    /// Makes each replica record its checksum and its digest. The Number field holds the number of voters, and Account is as in a tick.
     /// </summary>
     Checkpoint = 10,
 
-    /// <summary>What a voter has noted at a checkpoint. The session is the index of that, and the number is the voter.</summary>
+    /// <summary>
+    /// What a voter has recorded at a checkpoint. The Session field holds the checkpoint's log index, and Number identifies the voter.
+    /// </summary>
     Report = 11,
 
-    /// <summary>Restarts the checksums, and is a <see cref="Checkpoint"/>.</summary>
+    /// <summary>Restarts the checksums, and then acts like a <see cref="Checkpoint"/>.</summary>
     Accept = 12,
 
     /// <summary>Gives the machine the names in the body: the current one, and optionally a space and the former one.</summary>
@@ -61,11 +76,12 @@ public enum MachineRequestKind
     /// <summary>Deletes the machine.</summary>
     Remove = 14,
 
-    /// <summary>Asks a replica which commands of the request in the body it can read. It is no log entry.</summary>
+    /// <summary>Asks a replica which commands of the request in the body it can read. It does not enter the log.</summary>
     Validate = 15,
 
     /// <summary>
-    /// Says that the system clocks show the number, in Unix milliseconds. Replicas derive it from a command of the queue machine.
+    /// Records that the system clocks show the time in the Number field, in Unix milliseconds. Replicas derive it from a command of the
+    /// queues' state machine.
     /// </summary>
     SetDate = 16,
 }

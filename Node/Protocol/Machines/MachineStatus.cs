@@ -12,10 +12,10 @@ public enum MachineStatus
     /// <summary>The request is not valid, and had no effect.</summary>
     Malformed = 1,
 
-    /// <summary>The session has ended. This attempt had no effect.</summary>
+    /// <summary>The command session, by which the machine recognizes retries, has ended. This attempt had no effect.</summary>
     SessionUnknown = 2,
 
-    /// <summary>The session has used a later number in this place of its window.</summary>
+    /// <summary>The request's number is too old: a later request of the session has overwritten the slot that kept its reply.</summary>
     SessionStale = 3,
 
     /// <summary>The machine has no version yet. The request had no effect.</summary>

@@ -13,7 +13,7 @@ internal readonly record struct MessageOptions(ulong Date, ulong TimeToLive, ulo
 {
     public const int FixedBytes = 25;
 
-    /// <summary>No bytes are the defaults.</summary>
+    /// <summary>Decodes options. Empty bytes stand for the defaults.</summary>
     public static MessageOptions Decode(ReadOnlyMemory<byte> bytes) =>
         bytes.IsEmpty
             ? default

@@ -6,7 +6,7 @@ namespace Wetware.Protocol.Members;
 /// <summary>A Raft group of the cluster with its queues and keys, as its members report it.</summary>
 public sealed record GroupInfo
 {
-    /// <summary>Groups of a cluster. Each takes memory on its members, also while it sleeps.</summary>
+    /// <summary>The most groups in a cluster. Each takes memory on its members, even while it is idle.</summary>
     public const int GroupsMax = 4_096;
 
     /// <summary>The group that every cluster has. All members have a replica. It stores where the other groups are.</summary>
@@ -21,19 +21,19 @@ public sealed record GroupInfo
     /// <summary>The voters.</summary>
     public ImmutableArray<NodeId> Voters { get; init; } = [];
 
-    /// <summary>The voters that it is to have. The first one is to lead. Empty for the first group.</summary>
+    /// <summary>The voters that the group should have. The first one should be the leader. Empty for group 1.</summary>
     public ImmutableArray<NodeId> Wanted { get; init; } = [];
 
     /// <summary>The voters and wanted voters that did not answer, and the voters whose replica is not ready.</summary>
     public ImmutableArray<NodeId> Down { get; init; } = [];
 
-    /// <summary>The number of its queues, without those of the cluster itself.</summary>
+    /// <summary>The number of its queues, without the cluster's internal queues.</summary>
     public int Queues { get; init; }
 
-    /// <summary>Whether it is being founded, or its members are being changed.</summary>
+    /// <summary>Whether the group is being created, or its members are being changed.</summary>
     public bool IsMoving { get; init; }
 
-    /// <summary>Whether an operator has chosen its members. Then only the loss of one moves it.</summary>
+    /// <summary>Whether an operator has chosen its members. Then the group moves only if one of these members is lost.</summary>
     public bool IsPinned { get; init; }
 
     /// <summary>The group whose queues a split is bringing here; null if there is none.</summary>

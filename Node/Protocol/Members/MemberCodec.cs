@@ -4,7 +4,9 @@ using Wetware.Core.Multiformats;
 
 namespace Wetware.Protocol.Members;
 
-/// <summary>Encodes and decodes members, orders and verdicts.</summary>
+/// <summary>
+/// Encodes and decodes the status of members, an operator's requests to change them (orders), and the results (verdicts).
+/// </summary>
 internal static class MemberCodec
 {
     public static void Write(Wire.MemberView.Builder wire, IReadOnlyList<MemberStatus> members)

@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Members;
 
-/// <summary>The kinds of orders. The numbers are those of the schema.</summary>
+/// <summary>The kinds of changes of members that an operator can request. The numbers are those of the schema.</summary>
 internal enum MemberOrderKind : ushort
 {
     /// <summary>A node becomes a member.</summary>

@@ -5,7 +5,7 @@ namespace Wetware.Protocol.Members;
 /// <summary>The status of a group's member, as the leader sees it. Without a leader, as the queried node sees it.</summary>
 public sealed record MemberStatus
 {
-    /// <summary>Its number in the groups, derived from its peer id and its data folder.</summary>
+    /// <summary>Its Raft node id, derived from its peer id and its data folder.</summary>
     public required NodeId Node { get; init; }
 
     /// <summary>Its peer id; <see cref="PeerId.None"/> if it is unknown.</summary>
@@ -26,12 +26,12 @@ public sealed record MemberStatus
     /// <summary>The highest index that it is known to have; zero without a leader.</summary>
     public LogIndex Match { get; init; }
 
-    /// <summary>The number of entries that it lacks from the leader's log.</summary>
+    /// <summary>The number of entries by which its log is behind the leader's.</summary>
     public ulong Behind { get; init; }
 
     /// <summary>
     /// The last index of the acknowledged entries that it has lost; zero if it has them all. Until it has them again, it does not vote or
-    /// count.
+    /// count towards a majority.
     /// </summary>
     public LogIndex RepairsUpTo { get; init; }
 

@@ -6,18 +6,18 @@ namespace Wetware.Protocol.Members;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuorumAdvice
 {
-    /// <summary>Why a node with the log of another history is not admitted.</summary>
+    /// <summary>Why a node whose log belongs to another cluster is not admitted.</summary>
     public const string OtherHistory =
         "it has the data of another cluster, which cannot be merged. Stop it, keep its data folder, and start it again with --join and a "
         + "new, empty one";
 
     /// <summary>Why a group has no leader.</summary>
-    /// <param name="voters">How many there are.</param>
+    /// <param name="voters">The number of voters.</param>
     public static string NoLeader(int voters) =>
         voters < 2 ? "no leader yet" : $"no leader: {Majority(voters)} of {voters} voters must be up to elect one";
 
     /// <summary>Why a group has no leader, and what to do.</summary>
-    /// <param name="voters">How many there are.</param>
+    /// <param name="voters">The number of voters.</param>
     public static string WithoutLeader(int voters) =>
         voters < 2
             ? NoLeader(voters)

@@ -4,8 +4,8 @@ namespace Wetware.Protocol.Members;
 
 /// <summary>Whether a member can be stopped gracefully now. The answer reserves nothing, so stop one member at a time.</summary>
 /// <param name="Risks">
-/// One condition for each group that would lose its majority, or the last working replica of its machine. For a member that is drained or
-/// leaves at its stop, also one for each private folder or blob of which it has the last copy.
+/// One health condition for each Raft group that would lose its majority, or the last working replica of its state machine. If the member
+/// is drained, or leaves the cluster when it stops, there is also one for each program folder or blob of which it has the last copy.
 /// </param>
 public sealed record StopCheck(IReadOnlyList<HealthCondition> Risks)
 {

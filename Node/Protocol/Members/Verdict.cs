@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Members;
 
-/// <summary>The result of an order.</summary>
+/// <summary>The result of an order: an operator's request to change the members of a Raft group.</summary>
 /// <param name="Kind">The kind of result.</param>
 /// <param name="Reason">What it waits for, or why it was refused; empty if it is done.</param>
 internal readonly record struct Verdict(VerdictKind Kind, string Reason)

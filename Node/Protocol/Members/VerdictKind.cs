@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Members;
 
-/// <summary>The kinds of results of an order.</summary>
+/// <summary>The kinds of results of an order: an operator's request to change the members of a Raft group.</summary>
 internal enum VerdictKind
 {
     /// <summary>The members are as ordered.</summary>

@@ -9,7 +9,7 @@ public enum CommandKind
     /// <summary>Advances the clock and changes nothing else.</summary>
     Tick = 0,
 
-    /// <summary>Opens a command session.</summary>
+    /// <summary>Opens a command session, the state by which the cluster recognizes a client's retries.</summary>
     OpenSession = 1,
 
     /// <summary>Closes the command session that the command belongs to.</summary>
@@ -30,10 +30,12 @@ public enum CommandKind
     /// <summary>Removes a queue with its messages and keys.</summary>
     DeleteQueue = 7,
 
-    /// <summary>A step of a split, which only the cluster itself can give.</summary>
+    /// <summary>A step of moving queues to a new shard (a split). Only the cluster itself can send it.</summary>
     Transfer = 9,
 
-    /// <summary>Raises the cluster level of a group. Only the cluster itself can give it.</summary>
+    /// <summary>
+    /// Raises the cluster level (the version of the replicated behaviour) of a Raft group. Only the cluster itself can send it.
+    /// </summary>
     RaiseLevel = 10,
 
     /// <summary>Removes one message, whatever its state. Needs cluster level 2.</summary>
@@ -45,9 +47,9 @@ public enum CommandKind
     /// <summary>Moves dead letters back to their source queue. Needs cluster level 2.</summary>
     Redrive = 13,
 
-    /// <summary>Tells the machine what the members' clocks show. Only a leader gives it, from cluster level 5 on.</summary>
+    /// <summary>Tells the state machine what the members' clocks show. Only a leader sends it, from cluster level 5 on.</summary>
     SetDate = 14,
 
-    /// <summary>Another command with an idempotency key. Needs cluster level 5.</summary>
+    /// <summary>Wraps another command, and gives it an idempotency key. Needs cluster level 5.</summary>
     Idempotent = 15,
 }

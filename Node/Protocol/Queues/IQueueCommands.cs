@@ -8,7 +8,8 @@ namespace Wetware.Protocol.Queues;
 public interface IQueueCommands
 {
     /// <summary>
-    /// Replicates a command and returns the machine's reply. Adds the time and, if retries must not count twice, a command session.
+    /// Replicates a command and returns the state machine's reply. Adds the time and, if a retry must not take effect twice, the command
+    /// session by which the cluster recognizes retries.
     /// </summary>
     /// <exception cref="WetwareException">
     /// The queues were unavailable for too long. The reason says whether the command may have taken effect.

@@ -5,7 +5,7 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
 {
     public const int HashBytes = 16;
 
-    /// <summary>As long as the longest lease. A command with a longer one is malformed.</summary>
+    /// <summary>The longest lifetime of a record, which equals the longest lease. A command with a longer lifetime is malformed.</summary>
     public static TimeSpan LifetimeMax => TimeSpan.FromDays(1);
 
     public ReadOnlyMemory<byte> Note { get; init; }
@@ -18,10 +18,15 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
 
     public uint Queue { get; init; }
 
-    /// <summary>Room for the summary of a queue, or below level 6 for the ticket of a lock. A command with a larger note is malformed.</summary>
+    /// <summary>
+    /// The most bytes of a note, the caller's data that is stored with the record. It has room for the summary of a queue, or below cluster
+    /// level 6 only for the entry of a lock holder. A command with a larger note is malformed.
+    /// </summary>
     public static int NoteBytesMax(int level) => level >= FeatureLevel.IdempotentAdministration ? 16 << 10 : 2 << 10;
 
-    /// <summary>Whether a kind of command can have a key.</summary>
+    /// <summary>
+    /// Whether a kind of command can have an idempotency key at a cluster level (the version of the replicated behaviour).
+    /// </summary>
     public static bool Supports(CommandKind kind, int level) =>
         kind switch
         {
@@ -35,7 +40,10 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
             _ => false,
         };
 
-    /// <summary>Whether a reply becomes the record. Otherwise a repeat is executed, as after a full queue or an empty lease.</summary>
+    /// <summary>
+    /// Whether a reply is stored under the idempotency key, to be replayed for repeats. Otherwise a repeat is executed again, as after a
+    /// full queue or an empty lease.
+    /// </summary>
     public bool IsFinal(CommandKind kind, QueueReply reply, int level) =>
         (reply.Status, kind) switch
         {

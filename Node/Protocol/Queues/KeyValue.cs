@@ -17,10 +17,13 @@ public readonly record struct KeyValue(
     bool IsDeleted = false
 )
 {
-    /// <summary>Whether it has expired during a long stop, and exists only for the grace period.</summary>
+    /// <summary>
+    /// Whether the key has expired while the cluster was stopped for a long time, and still exists only because of the grace period after
+    /// such a stop.
+    /// </summary>
     internal bool IsOverdue { get; init; }
 
-    /// <summary>How much later than its deadline the grace period has made <see cref="Expires"/>.</summary>
+    /// <summary>By how many seconds the grace period has postponed <see cref="Expires"/> beyond the key's deadline.</summary>
     internal uint PostponedSeconds { get; init; }
 
     /// <summary>When it expires if no grace period applies; null for never.</summary>

@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Queues;
 
-/// <summary>The state of a lane.</summary>
+/// <summary>The state of a lane: a part of a queue with its own rate limit, such as the URLs of one host in a crawl.</summary>
 /// <param name="Label">The start of its first key; empty if it has none yet.</param>
 /// <param name="Accepted">The keys that it has accepted.</param>
 /// <param name="Open">Its messages in any state.</param>

@@ -1,10 +1,10 @@
 namespace Wetware.Protocol.Queues;
 
-/// <summary>The lanes of a queue.</summary>
+/// <summary>The lanes of a queue: parts that each have their own rate limit, such as the hosts of a crawl.</summary>
 /// <param name="Count">Their number.</param>
 /// <param name="Accepted">The keys that they have accepted.</param>
 /// <param name="Counts">The sums of their counters.</param>
-/// <param name="Largest">Those with the most messages, then those with the most keys.</param>
+/// <param name="Largest">The largest lanes, ordered by their number of messages, and then by their number of keys.</param>
 /// <param name="IsKnown">Whether the queue has accepted the key of the query.</param>
-/// <param name="HasIdle">Whether a lane without a lease is due.</param>
+/// <param name="HasIdle">Whether some lane has no lease, and may be leased from now.</param>
 internal sealed record LaneReport(uint Count, ulong Accepted, ulong[] Counts, LaneInfo[] Largest, bool IsKnown, bool HasIdle);

@@ -21,7 +21,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     /// <param name="queue">The queue of the leased message.</param>
     /// <param name="token">The lease.</param>
     /// <param name="visibilityMilliseconds">The duration of the lease from each extension on, in milliseconds; at least 3.</param>
-    /// <param name="time">When a third has passed.</param>
+    /// <param name="time">The clock that times the extensions.</param>
     public LeaseKeeper(IQueueCommands session, QueueId queue, LeaseToken token, uint visibilityMilliseconds, TimeProvider time)
     {
         Invariant.Check(visibilityMilliseconds >= 3 && token.Lease > 0);
@@ -96,7 +96,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
         {
-            // The lease is from another incarnation of the cluster.
+            // The lease is from before a restore or recovery of the cluster.
             return QueueStatus.LeaseLost;
         }
         catch (Exception failure) when (failure is WetwareException or ObjectDisposedException)

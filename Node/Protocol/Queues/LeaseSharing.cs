@@ -1,20 +1,21 @@
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
-/// What else a consumer holds beside the messages of a lease command. If it dies with several, nobody knows which one has killed it. So
-/// from cluster level 2 on, such a lease is not an attempt if it expires, and its message is leased alone from then on.
+/// Which other leases a consumer holds when it sends a lease command. If a consumer crashes while it holds several messages, nobody knows
+/// which one caused the crash. So from cluster level 2 (the version of the replicated behaviour) on, such a lease does not count as an
+/// attempt if it expires, and its message is leased alone from then on.
 /// </summary>
 internal enum LeaseSharing
 {
-    /// <summary>The consumer does not say. Each of its leases counts, and it gets no message alone.</summary>
+    /// <summary>The consumer does not say. Each of its leases counts as an attempt, and no message is leased to it alone.</summary>
     Unknown = 0,
 
-    /// <summary>It holds no others, and leases no more until these have ended.</summary>
+    /// <summary>The consumer holds no other leases, and leases no more until these have ended.</summary>
     Batch = 1,
 
-    /// <summary>It holds no others, but may lease more while it holds these.</summary>
+    /// <summary>The consumer holds no other leases, but may lease more while it holds these.</summary>
     Idle = 2,
 
-    /// <summary>It holds others.</summary>
+    /// <summary>The consumer holds other leases.</summary>
     Busy = 3,
 }

@@ -33,9 +33,9 @@ public enum OperationKind
     /// <summary>Removes a key.</summary>
     Delete = 8,
 
-    /// <summary>Sets the pace of a lane in a crawl's queue.</summary>
+    /// <summary>Sets the rate limit of a lane, the part of a crawl's queue for one host.</summary>
     Pace = 9,
 
-    /// <summary>Requires that the next message of a queue gets an offset.</summary>
+    /// <summary>Requires that the next message of a queue gets the given offset.</summary>
     ExpectOffset = 10,
 }

@@ -27,6 +27,6 @@ public enum QueryKind
     /// <summary>Returns the changes of keys with a prefix.</summary>
     Changes = 6,
 
-    /// <summary>Returns the lanes of a crawl's queue.</summary>
+    /// <summary>Returns the lanes of a crawl's queue: its parts for each host.</summary>
     Lanes = 7,
 }

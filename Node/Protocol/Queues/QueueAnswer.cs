@@ -42,7 +42,7 @@ public sealed record QueueAnswer
     /// <summary>The lanes that Lanes returned, together with <see cref="Stats"/>.</summary>
     internal LaneReport? Lanes { get; init; }
 
-    /// <summary>For Queues, the bytes of the dead letters that one queue holds for another.</summary>
+    /// <summary>For Queues, the bytes of the dead letters that each dead-letter queue holds for each source queue.</summary>
     internal IReadOnlyList<(string Source, string Holder, ulong Bytes)> MovedLetters { get; init; } = [];
 
     /// <summary>For Scan, the recoveries of the queue.</summary>

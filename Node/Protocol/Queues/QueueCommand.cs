@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
-/// <summary>A command for the queues, without its time and command session. Immutable. It can be encoded several times.</summary>
+/// <summary>
+/// A command for the queues, without the time and the command session (by which the cluster recognizes retries) that the sender adds.
+/// Immutable. It can be encoded several times.
+/// </summary>
 public sealed record QueueCommand
 {
     private QueueCommand(CommandKind kind) => Kind = kind;
@@ -28,13 +31,13 @@ public sealed record QueueCommand
     /// <summary>The duration of the lease for Lease.</summary>
     public uint VisibilityMilliseconds { get; private init; }
 
-    /// <summary>The largest number of payload bytes for Lease; 0 for the limit of the machine.</summary>
+    /// <summary>The largest number of payload bytes for Lease; 0 for the state machine's own limit.</summary>
     public int BytesMax { get; private init; }
 
-    /// <summary>Whether a lease takes messages only from lanes that have none.</summary>
+    /// <summary>Whether a lease takes messages only from lanes (a crawl's per-host parts of the queue) that have no lease yet.</summary>
     internal bool IsIdleOnly { get; init; }
 
-    /// <summary>What else the consumer of a lease holds.</summary>
+    /// <summary>Which other leases the consumer holds, for Lease.</summary>
     internal LeaseSharing Sharing { get; init; }
 
     /// <summary>The idempotency key of a transaction or a lease; null for none.</summary>
@@ -55,7 +58,7 @@ public sealed record QueueCommand
     /// <summary>The message for Discard.</summary>
     public ulong Offset { get; private init; }
 
-    /// <summary>The cluster level for RaiseLevel.</summary>
+    /// <summary>The cluster level (the version of the replicated behaviour) for RaiseLevel.</summary>
     internal int Level { get; private init; }
 
     /// <summary>Advances the clock, which ends expired leases and delays.</summary>
@@ -67,7 +70,7 @@ public sealed record QueueCommand
     /// <summary>Closes the command session that the command belongs to.</summary>
     public static QueueCommand CloseSession { get; } = new(CommandKind.CloseSession);
 
-    /// <summary>Whether the operations are for several placement groups.</summary>
+    /// <summary>Whether the operations are for several placement groups (shards).</summary>
     internal bool IsAcross
     {
         get
@@ -84,13 +87,15 @@ public sealed record QueueCommand
         }
     }
 
-    /// <summary>The placement group that carries out the command. Only messages can be passed on to another one.</summary>
+    /// <summary>The placement group that executes the command. Only enqueued messages can be passed on to another group.</summary>
     internal GroupId Group =>
         Operations.Count == 0 ? Queue.Group
         : IsAcross ? Operations.FirstOrDefault(static one => one.Kind != OperationKind.Enqueue, Operations[0]).Queue.Group
         : Operations[0].Queue.Group;
 
-    /// <summary>Returns the command for a placement group. That of a transaction follows from its operations.</summary>
+    /// <summary>
+    /// Returns the command addressed to a placement group. For a transaction, the group follows from its operations instead.
+    /// </summary>
     public QueueCommand In(GroupId group) => this with { Queue = Queue with { Group = group } };
 
     /// <summary>Creates a queue, or finds an existing one with the same options. The reply contains its number.</summary>
@@ -119,8 +124,8 @@ public sealed record QueueCommand
         };
 
     /// <summary>
-    /// Removes the oldest messages of a queue, at most <see cref="QueueLimits.PurgeCountMax"/>. Their leases are lost, and their keys stay
-    /// known. The reply contains the number of removed messages.
+    /// Removes the oldest messages of a queue, at most <see cref="QueueLimits.PurgeCountMax"/>. Their leases are lost, and their
+    /// deduplication keys stay known. The reply contains the number of removed messages.
     /// </summary>
     /// <param name="queue">The queue.</param>
     /// <param name="below">The first offset that is kept. The count of accepted messages is the offset after the newest one.</param>
@@ -151,8 +156,9 @@ public sealed record QueueCommand
         };
 
     /// <summary>
-    /// Moves dead letters back to their source queue. Each has an outcome: done with its new offset, a reached limit if there is no room,
-    /// or absent if it is gone, is leased or has another source. Below cluster level 2, the status is <see cref="QueueStatus.Malformed"/>.
+    /// Moves dead letters back to their source queue. Each message gets an outcome. Done comes with its new offset. LimitReached means that
+    /// there is no room. Absent means that the message is gone, is leased or has another source. Below cluster level 2, the status is
+    /// <see cref="QueueStatus.Malformed"/>.
     /// </summary>
     /// <param name="queue">The dead-letter queue.</param>
     /// <param name="source">The source queue, in the same placement group.</param>
@@ -168,7 +174,9 @@ public sealed record QueueCommand
             Offsets = offsets,
         };
 
-    /// <summary>Takes a group to a <see cref="ClusterLevel"/>, unless it has reached it. Clients cannot give this command.</summary>
+    /// <summary>
+    /// Raises a group to a <see cref="ClusterLevel"/>, unless it has already reached that level. Clients cannot send this command.
+    /// </summary>
     public static QueueCommand RaiseLevel(int level)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(level, ClusterLevel.First);

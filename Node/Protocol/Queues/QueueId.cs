@@ -3,14 +3,14 @@ using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
-/// <summary>A queue's number, which the machine assigns when the queue is created. Zero means no queue.</summary>
+/// <summary>A queue's number, which the replicated state machine assigns when the queue is created. Zero means no queue.</summary>
 /// <param name="Value">The bare number.</param>
 public readonly record struct QueueId(uint Value)
 {
-    // Zero stands for the first group, so that numbers without a group are equal to those in it.
+    // The group's number minus one, so that an id without a group equals the same id in group 1.
     private readonly uint _group;
 
-    /// <summary>The placement group. Each has its own numbers.</summary>
+    /// <summary>The placement group (shard) of the queue. Each group numbers its queues separately.</summary>
     public GroupId Group
     {
         get => new(_group + 1UL);

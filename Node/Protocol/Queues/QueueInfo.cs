@@ -12,7 +12,9 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Stats">The counts.</param>
 public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, QueueStats Stats)
 {
-    /// <summary>False in a list, if its placement group has not answered. Then only its number and its name are known.</summary>
+    /// <summary>
+    /// False in a listing if the queue's placement group (shard) has not answered. Then only the queue's id and name are known.
+    /// </summary>
     public bool IsAvailable { get; internal init; } = true;
 
     /// <summary>The options.</summary>
@@ -34,7 +36,10 @@ public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, Qu
     /// <summary>The number of dedupe keys that it remembers.</summary>
     internal uint DedupeKeys { get; init; }
 
-    /// <summary>Whether a transaction has used it together with keys of clients, which a split leaves behind.</summary>
+    /// <summary>
+    /// Whether a transaction has used the queue together with clients' keys. That matters for a split of its group, because keys do not
+    /// move with queues.
+    /// </summary>
     internal bool IsUsedWithKeys { get; init; }
 
     private T Known<T>(T value) =>

@@ -17,7 +17,8 @@ public static class QueueLimits
     public const int OperationsMax = 8192;
 
     /// <summary>
-    /// Queues that exist at the same time. Use a queue for a purpose, not for a key. Creating another queue fails until one is deleted.
+    /// Queues that exist at the same time. Create a queue for each purpose, not for each user or item. Creating another queue fails until
+    /// one is deleted.
     /// </summary>
     public const int QueuesMax = 1024;
 
@@ -32,12 +33,15 @@ public static class QueueLimits
     /// </summary>
     public const int PayloadBytesMax = 8 << 20;
 
-    /// <summary>Bytes of a message of a reserved queue, so that an outbox takes the largest one with its key and options.</summary>
+    /// <summary>
+    /// Bytes of a message in an internal queue. It lets an outbox, which passes messages on to another shard, hold the largest message with
+    /// its key and options.
+    /// </summary>
     internal const int StoredBytesMax = PayloadBytesMax + (2 * KeyBytesMax);
 
     /// <summary>
-    /// Bytes of a message that the reply to a lease contains, because command sessions keep replies in memory. The client reads a larger
-    /// message with a scan.
+    /// The largest message, in bytes, that the reply to a lease includes. The cluster keeps replies in memory for retries, so the client
+    /// reads a larger message with a scan.
     /// </summary>
     public const int InlineBytesMax = 256 << 10;
 
@@ -45,7 +49,8 @@ public static class QueueLimits
     public const int ValueBytesMax = 256 << 10;
 
     /// <summary>
-    /// Bytes of a value that is stored beside its key, so that a leaf has room for a dozen. A larger one is stored like a payload.
+    /// The largest value, in bytes, that is stored beside its key, so that a leaf of the key tree holds a dozen. A larger one is stored
+    /// like a payload.
     /// </summary>
     internal const int SmallValueBytesMax = 512;
 
@@ -65,23 +70,28 @@ public static class QueueLimits
     public const long PayloadBytesTotalMax = 1L << 40;
 
     /// <summary>
-    /// Bytes of all keys and their small values, which each start reads. When this is reached, puts are rejected until keys are deleted.
+    /// Bytes of all keys and their small values, which a node reads at each start. When this is reached, puts are rejected until keys are
+    /// deleted.
     /// </summary>
     public const long KeyValueBytesTotalMax = 16L << 30;
 
-    /// <summary>Bytes that a key costs a quota beside its name and value, as in its leaf, so that short ones count too.</summary>
+    /// <summary>
+    /// Bytes that each key counts against a quota besides its name and value, as in the key tree, so that short keys count too.
+    /// </summary>
     internal const int KeyOverheadBytes = 42;
 
-    /// <summary>Bytes that a dedupe key costs a quota, as on disk.</summary>
+    /// <summary>Bytes that each dedupe key counts against a quota, which is its size on disk.</summary>
     internal const int DedupeKeyBytes = 16;
 
-    /// <summary>Dedupe keys of a queue, which take 16 bytes of disk and 5 of memory each. Then enqueueing fails.</summary>
+    /// <summary>Dedupe keys of a queue, which take 16 bytes of disk and 5 of memory each. At this limit, enqueueing fails.</summary>
     public const int KeysMax = 1 << 30;
 
     /// <summary>The start of the names of queues and keys that only nodes use, in UTF-8.</summary>
     public static ReadOnlySpan<byte> ReservedNames => "ww/"u8;
 
-    /// <summary>The start of the keys that say in which other placement group a queue is. Its name follows.</summary>
+    /// <summary>
+    /// The prefix of the keys that record in which placement group (shard) a queue outside group 1 is. The queue's name follows.
+    /// </summary>
     internal static ReadOnlySpan<byte> HomeKeys => "ww/groups/queues/"u8;
 
     /// <summary>The start of the keys that remember requests with idempotency keys. The number of an account follows.</summary>
@@ -90,7 +100,9 @@ public static class QueueLimits
     /// <summary>Bytes of a key that has a value, as in a path. Longer keys are rejected as malformed.</summary>
     public const int KeyNameBytesMax = 1024;
 
-    /// <summary>Keys with values, which each start reads. When this is reached, new keys are rejected until others are deleted.</summary>
+    /// <summary>
+    /// Keys with values, which a node reads at each start. When this is reached, new keys are rejected until others are deleted.
+    /// </summary>
     public const int KeyValuesMax = 64 << 20;
 
     /// <summary>Keys that one account can have created, so that others can create some too. Then it cannot create another one.</summary>
@@ -142,7 +154,8 @@ public static class QueueLimits
     public const int ScanBytesMax = 2 << 20;
 
     /// <summary>
-    /// Milliseconds of a lease, or of the pause of a lane: one day. Longer ones are rejected as malformed. A lease can be extended.
+    /// Milliseconds of a lease, or of the pause of a lane (a rate-limited part of a queue): one day. Longer ones are rejected as malformed.
+    /// A lease can be extended.
     /// </summary>
     public const ulong DelayMillisecondsMax = 24UL * 60 * 60 * 1000;
 
@@ -151,7 +164,10 @@ public static class QueueLimits
     /// </summary>
     public const ulong TimeMillisecondsMax = 253_402_300_799_999;
 
-    /// <summary>Open command sessions, whose replies take memory. Opening another session ends the one that was idle longest.</summary>
+    /// <summary>
+    /// Open command sessions, in which the cluster keeps replies in memory to recognize retries. Opening another session ends the one that
+    /// was idle longest.
+    /// </summary>
     public const int SessionsMax = 4096;
 
     /// <summary>
@@ -182,7 +198,10 @@ public static class QueueLimits
     /// </summary>
     public const ulong OffsetSpanMax = 1UL << 32;
 
-    /// <summary>Predecessors of a lock's ticket that fit into one answer. A waiter of a semaphore with more permits lists all tickets.</summary>
+    /// <summary>
+    /// The most predecessors in a lock's queue of waiters that fit into one answer. A waiter of a semaphore with more permits lists the
+    /// whole queue.
+    /// </summary>
     internal const int TicketsAheadMax = 1024;
 
     /// <summary>
@@ -190,13 +209,16 @@ public static class QueueLimits
     /// </summary>
     internal const int LanesMax = 250_000;
 
-    /// <summary>Messages that a packed queue accepts in all, so that its counts fit 32 bits. Then enqueueing fails.</summary>
+    /// <summary>
+    /// Messages that a packed queue (one that stores its messages in blocks on disk) accepts in all, so that its counts fit 32 bits. Then
+    /// enqueueing fails.
+    /// </summary>
     internal const int PackedCountMax = int.MaxValue;
 
     /// <summary>Bytes of a message of a packed queue, so that it fits a block with others. Larger ones are malformed.</summary>
     internal const int PackedBytesMax = PayloadBytesMax / 2;
 
-    /// <summary>Counters of a lane, enough for the outcomes of a crawl. A pace with more is malformed.</summary>
+    /// <summary>Counters of a lane, enough for the outcomes of a crawl. A rate-limit update with more is malformed.</summary>
     internal const int LaneCounters = 8;
 
     /// <summary>Bytes of a lane's label, enough for a scheme, a host and a port. The rest of its first key is not kept.</summary>

@@ -51,30 +51,38 @@ public readonly record struct QueueOperation
     /// <summary>The payload of a message, or the value of a key.</summary>
     public ReadOnlyMemory<byte> Payload { get; private init; }
 
-    /// <summary>Whether a new message of a packed queue with lanes waits until all messages that are not held have left.</summary>
+    /// <summary>
+    /// For a new message of a packed queue with lanes (a crawl's queue of URLs): whether it is held back until all messages without this
+    /// flag have left.
+    /// </summary>
     internal bool IsHeld { get; init; }
 
-    /// <summary>Whether the transaction fails if the queue has accepted too many messages for this one. From cluster level 5 on.</summary>
+    /// <summary>
+    /// Whether the whole transaction fails if the queue has reached its limit of accepted messages, instead of only this message being
+    /// skipped. From cluster level 5 (the version of the replicated behaviour) on.
+    /// </summary>
     internal bool IsRequired { get; init; }
 
-    /// <summary>Whether the transaction has leases of several queues, which a split must not part by itself.</summary>
+    /// <summary>
+    /// Whether the transaction has leases of several queues. An automatic split of their shard must then keep these queues together.
+    /// </summary>
     internal bool IsTied { get; init; }
 
     /// <summary>Whether the client still adds the trace context to the headers of a new message. It is not encoded.</summary>
     internal bool TakesTrace { get; init; }
 
-    /// <summary>The new pace of a lane.</summary>
+    /// <summary>The new rate limit of a lane, which is a part of a queue such as one host of a crawl.</summary>
     internal LaneRateLimit? NewPace { get; private init; }
 
-    /// <summary>Returns the operation for the keys or queues of a placement group.</summary>
+    /// <summary>Returns the operation for the keys or queues of a placement group (shard).</summary>
     public QueueOperation In(GroupId group) => this with { Queue = Queue with { Group = group } };
 
-    /// <summary>Returns the operation for a key that moves with a queue.</summary>
+    /// <summary>Returns the operation addressed to a queue. An operation on a key then follows that queue if a split moves it.</summary>
     internal QueueOperation Beside(QueueId queue) => this with { Queue = queue };
 
     /// <summary>Returns the operation with copies of its bytes, which it adds to a buffer that has room for them.</summary>
     internal QueueOperation CopyTo(PooledBuffer buffer) =>
-        // Null converts to an empty memory, not to no key.
+        // The cast keeps a missing key null. Without it, null would convert to an empty memory.
         this with
         {
             Key = Key is { } key ? (ReadOnlyMemory<byte>?)buffer.Append(key.Span) : default,
@@ -167,7 +175,7 @@ public readonly record struct QueueOperation
             Revision = revision,
         };
 
-    /// <summary>Requires that the next message of a queue gets an offset, before the transaction. From cluster level 2 on.</summary>
+    /// <summary>Requires that the queue's next offset, before the transaction, is the given one. From cluster level 2 on.</summary>
     public static QueueOperation ExpectOffset(QueueId queue, ulong offset) =>
         new()
         {
@@ -192,7 +200,7 @@ public readonly record struct QueueOperation
     /// <summary>Removes a key, if it exists.</summary>
     public static QueueOperation Delete(ReadOnlyMemory<byte> key) => new() { Kind = OperationKind.Delete, Key = key };
 
-    /// <summary>Sets the pace of a lane, if it exists. It applies to the leases that end after this operation.</summary>
+    /// <summary>Sets the rate limit of a lane, if it exists. It applies to the leases that end after this operation.</summary>
     internal static QueueOperation Pace(QueueId queue, LaneRateLimit pace) =>
         new()
         {

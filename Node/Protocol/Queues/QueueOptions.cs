@@ -1,11 +1,16 @@
 namespace Wetware.Protocol.Queues;
 
-/// <summary>The options of a queue. From cluster level 2 on, an update can change all but <see cref="Dedupe"/>.</summary>
+/// <summary>
+/// The options of a queue. From cluster level 2 (the version of the replicated behaviour) on, an update can change all but
+/// <see cref="Dedupe"/>.
+/// </summary>
 /// <param name="Dedupe">Whether every message has a key, and the queue accepts each key once.</param>
 /// <param name="AcceptedMax">The total number of messages that the queue accepts; 0 for no limit. Later messages are rejected.</param>
 /// <param name="AttemptsMax">The number of leases without an ack after which a message is dead; 0 for no limit.</param>
-/// <param name="MessagesMax">The number of messages in the queue at the same time; 0 for the machine's limit. Then enqueueing fails, unless
-/// <see cref="DropsOldest"/> is set.</param>
+/// <param name="MessagesMax">
+/// The number of messages in the queue at the same time; 0 for the cluster's own limit. At the limit, enqueueing fails, unless
+/// <see cref="DropsOldest"/> is set.
+/// </param>
 public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMax = 0, uint AttemptsMax = 0, ulong MessagesMax = 0)
 {
     private readonly string? _deadLetters;
@@ -13,7 +18,7 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
     /// <summary>Messages without keys, and no limits for the queue.</summary>
     public static QueueOptions Default => default;
 
-    /// <summary>Bytes of payloads and headers in the queue at the same time; 0 for the machine's limit.</summary>
+    /// <summary>Bytes of payloads and headers in the queue at the same time; 0 for the cluster's own limit.</summary>
     public ulong BytesMax { get; init; }
 
     /// <summary>
@@ -41,12 +46,12 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
         init => _deadLetters = value.Length == 0 ? null : value;
     }
 
-    /// <summary>The options of its lanes; null if it has none.</summary>
+    /// <summary>The options of its lanes (parts with their own rate limits, such as the hosts of a crawl); null if it has none.</summary>
     internal LaneOptions? Lanes { get; init; }
 
     /// <summary>Whether keys and waiting messages are in blocks on disk: <c>isPacked</c> in <c>queue.capnp</c>.</summary>
     internal bool IsPacked { get; init; }
 
-    /// <summary>Whether the blocks with messages are compressed. Those of earlier crawls are not.</summary>
+    /// <summary>Whether the blocks with messages are compressed. The queues of crawls that an earlier release started are not.</summary>
     internal bool IsCompressed { get; init; }
 }

@@ -24,7 +24,7 @@ public sealed record QueueQuery
     /// <summary>The largest number of messages for Scan.</summary>
     public int Count { get; private init; }
 
-    /// <summary>The largest number of payload bytes for Scan; 0 for the limit of the machine.</summary>
+    /// <summary>The largest number of payload bytes for Scan; 0 for the state machine's own limit.</summary>
     public int BytesMax { get; private init; }
 
     /// <summary>The earliest time of publication for Scan, in Unix milliseconds.</summary>
@@ -39,28 +39,28 @@ public sealed record QueueQuery
     /// <summary>The key for Get, or the start of the keys for List and Changes.</summary>
     public ReadOnlyMemory<byte> Key { get; private init; }
 
-    /// <summary>The key before the first one for List.</summary>
+    /// <summary>For List, the key after which the listing starts.</summary>
     public ReadOnlyMemory<byte> After { get; private init; }
 
     /// <summary>Whether List returns the keys that only nodes use, or the others.</summary>
     public bool IsReserved { get; private init; }
 
-    /// <summary>Whether a replica answers from what it has, without a quorum. The answer can be old.</summary>
+    /// <summary>Whether a replica answers from its own state, without a quorum. The answer can be out of date.</summary>
     public bool IsStale { get; init; }
 
-    /// <summary>The keys whose bytes Queues counts. Each is a whole key, or the start of keys and a star.</summary>
+    /// <summary>The keys whose bytes a Queues query counts. Each pattern is a whole key, or a prefix followed by a star.</summary>
     internal IReadOnlyList<string> KeyPatterns { get; init; } = [];
 
     /// <summary>
-    /// For a lock: the fencing token of a ticket, and a number of predecessors. List can leave out all other tickets, and Changes all changes
-    /// while it has so many.
+    /// For a lock's waiter: the fencing token of its ticket (its key in the lock's queue), and a number of predecessors. List may then omit
+    /// all tickets except that one and those predecessors. Changes may omit all changes while the ticket still has that many predecessors.
     /// </summary>
     internal (ulong Token, ushort Ahead) Window { get; init; }
 
     /// <summary>Returns all queues with their counts.</summary>
     public static QueueQuery Queues { get; } = new(QueryKind.Queues);
 
-    /// <summary>Returns the query for the keys or queues of a placement group.</summary>
+    /// <summary>Returns the query for the keys or queues of a placement group (shard).</summary>
     public QueueQuery In(GroupId group) => group == Queue.Group ? this : this with { Queue = Queue with { Group = group } };
 
     /// <summary>Finds a queue by its name.</summary>
@@ -112,7 +112,7 @@ public sealed record QueueQuery
             IsReserved = isReserved,
         };
 
-    /// <summary>Returns the changes of keys with a prefix. Those of one revision are never divided.</summary>
+    /// <summary>Returns the changes of keys with a prefix. The changes of one revision are never split across answers.</summary>
     /// <param name="prefix">The start of the keys; empty for all.</param>
     /// <param name="from">The first revision, at least 1.</param>
     /// <param name="bytesMax">The number of bytes after which the answer ends; 0 for <see cref="QueueLimits.ScanBytesMax"/>.</param>
@@ -124,7 +124,7 @@ public sealed record QueueQuery
             BytesMax = bytesMax,
         };
 
-    /// <summary>Returns the counts of a queue with lanes, and some of its largest lanes.</summary>
+    /// <summary>Returns the counts of a queue with lanes (parts with their own rate limits), and some of its largest lanes.</summary>
     internal static QueueQuery Lanes(QueueId queue, int count, ReadOnlyMemory<byte> key = default) =>
         new(QueryKind.Lanes)
         {

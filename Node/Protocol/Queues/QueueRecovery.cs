@@ -1,10 +1,11 @@
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
-/// The restores and recoveries of a queue, from cluster level 5 on. Each can lose the newest messages, whose offsets are then given out again.
+/// The restores and recoveries of a queue, from cluster level 5 (the version of the replicated behaviour) on. Each can lose the newest
+/// messages, whose offsets are then given out again.
 /// </summary>
 /// <param name="Count">Their number. Store it beside an offset that you keep outside the cluster.</param>
-/// <param name="ReusedFrom">The first offset that the queue has given out after the last one.</param>
+/// <param name="ReusedFrom">The first offset that the queue has given out after the last restore or recovery.</param>
 public readonly record struct QueueRecovery(uint Count, ulong ReusedFrom)
 {
     /// <summary>Whether a reader can continue without missing a message.</summary>

@@ -21,7 +21,7 @@ public static class QueueRemoval
     public static Task<QueueStatus> DeleteAsync(this IQueueCommands commands, QueueId queue, CancellationToken cancellationToken) =>
         commands.DeleteAsync(queue, progress: null, cancellationToken);
 
-    /// <summary>Purges, and tells the number of messages that each command has removed.</summary>
+    /// <summary>Purges, and reports the number of messages that each command has removed.</summary>
     internal static async Task<(QueueStatus Status, long Purged)> PurgeAsync(
         this IQueueCommands commands,
         QueueId queue,
@@ -43,7 +43,7 @@ public static class QueueRemoval
         return (reply.Status, purged);
     }
 
-    /// <summary>Deletes, and tells the number of messages that each purge has removed.</summary>
+    /// <summary>Deletes, and reports the number of messages that each purge has removed.</summary>
     internal static async Task<QueueStatus> DeleteAsync(
         this IQueueCommands commands,
         QueueId queue,

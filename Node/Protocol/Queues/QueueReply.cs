@@ -7,8 +7,8 @@ namespace Wetware.Protocol.Queues;
 public sealed record QueueReply
 {
     /// <summary>
-    /// The value of <see cref="Failed"/> that means <see cref="NeedsIdleConsumer"/>. The field is reused because level 1 fixes the
-    /// size of replies.
+    /// The value of <see cref="Failed"/> that means <see cref="NeedsIdleConsumer"/>. The field is reused because the size of replies is
+    /// part of the first release's replicated format, and cannot change.
     /// </summary>
     internal const int NeedsIdleMark = 2;
 
@@ -21,7 +21,7 @@ public sealed record QueueReply
     /// <summary>The replicated clock after the command, in Unix milliseconds.</summary>
     public ulong Clock { get; init; }
 
-    /// <summary>The command session that was opened; otherwise 0.</summary>
+    /// <summary>The command session (by which the cluster recognizes retries) that was opened; otherwise 0.</summary>
     public ulong Session { get; init; }
 
     /// <summary>The queue that was created or found.</summary>
@@ -36,21 +36,26 @@ public sealed record QueueReply
     /// <summary>The number of messages that Purge removed.</summary>
     public int Purged { get; init; }
 
-    /// <summary>For a lease: whether it got nothing, because the consumer is busy and the next message is leased alone.</summary>
+    /// <summary>
+    /// For a lease: whether it got nothing, because the next message must be leased alone, and the consumer holds other leases.
+    /// </summary>
     internal bool NeedsIdleConsumer => Status == QueueStatus.Ok && Failed == NeedsIdleMark;
 
     /// <summary>For each leased message that is not in <see cref="Messages"/> because it is damaged, the error that names it.</summary>
     internal IReadOnlyList<Core.WetwareException> Damaged { get; init; } = [];
 
-    /// <summary>The transaction with the groups in which the client has found its queues; null if all were in one.</summary>
+    /// <summary>
+    /// For a transaction that spans several shards: the transaction as it was routed, with each queue's group. Null if all queues were in
+    /// one group.
+    /// </summary>
     internal QueueCommand? Across { get; init; }
 
-    /// <summary>With <see cref="QueueStatus.Repeated"/>, the record of the idempotency key; empty if it has none.</summary>
+    /// <summary>With <see cref="QueueStatus.Repeated"/>, the stored result for the idempotency key; empty if there is none.</summary>
     internal ReadOnlyMemory<byte> Record { get; init; }
 
     /// <summary>Whether it is the reply to an earlier command with the same idempotency key.</summary>
     internal bool IsReplayed { get; init; }
 
-    /// <summary>The note of that command.</summary>
+    /// <summary>The data that the earlier command's sender stored with the idempotency key.</summary>
     internal ReadOnlyMemory<byte> Note { get; init; }
 }

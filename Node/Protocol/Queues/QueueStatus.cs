@@ -33,10 +33,13 @@ public enum QueueStatus
     /// <summary>The message is not dead or does not exist.</summary>
     NotDead = 9,
 
-    /// <summary>The command session has ended or never existed. If this is a retry, the outcome of the first attempt is unknown.</summary>
+    /// <summary>
+    /// The command session, by which the cluster recognizes retries, has ended or never existed. If this is a retry, the outcome of the
+    /// first attempt is unknown.
+    /// </summary>
     SessionUnknown = 10,
 
-    /// <summary>The sequence number is too old for the session's window.</summary>
+    /// <summary>The command's sequence number is too old: the session no longer keeps the reply for it.</summary>
     SessionStale = 11,
 
     /// <summary>The queue has more messages than one command can remove. Purge it first.</summary>
@@ -63,13 +66,13 @@ public enum QueueStatus
     /// <summary>The oldest message of the queue is <see cref="QueueLimits.OffsetSpanMax"/> messages behind the newest one.</summary>
     QueueSpanFull = 19,
 
-    /// <summary>The name belongs to a queue of another placement group.</summary>
+    /// <summary>The name belongs to a queue of another placement group (shard).</summary>
     QueueElsewhere = 20,
 
     /// <summary>A split is taking the queue to another placement group. Try again.</summary>
     QueueMoving = 21,
 
-    /// <summary>The command needs a cluster level that this release does not support.</summary>
+    /// <summary>The command needs a cluster level (a version of the replicated behaviour) that this release does not support.</summary>
     LevelUnsupported = 22,
 
     /// <summary>The next message of the queue gets another offset than expected.</summary>

@@ -3,13 +3,13 @@ using System.Text;
 
 namespace Wetware.Protocol.Queues;
 
-/// <summary>The keys with the positions of a queue's readers. They are in the placement group of the queue.</summary>
+/// <summary>The keys with the positions of a queue's readers. They are in the placement group (shard) of the queue.</summary>
 internal static class ReaderKeys
 {
     /// <summary>The start of the keys. The name of a group of readers follows.</summary>
     public static string Prefix(string queue) => $"readers/{queue}/";
 
-    /// <summary>The number of the queue distinguishes it from a deleted one with the same name.</summary>
+    /// <summary>Encodes a position with the queue's id, which distinguishes the queue from a deleted one with the same name.</summary>
     public static byte[] Encode(QueueId queue, ulong position) =>
         Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{queue.Value}:{position}"));
 

@@ -8,8 +8,9 @@ namespace Wetware.Protocol.Queues;
 /// message end within it.
 /// </summary>
 /// <remarks>
-/// A run of "ab" and of "c" with the headers H (16 bytes) has the sizes 2 and 0x80000015, and the bytes "ab", 16 as four bytes, H, "c".
-/// That is how a queue stores messages, so each is copied in one piece, and a file can refer to it in the log.
+/// Take two messages: "ab" without headers, and "c" with the headers H (16 bytes). The sizes are 2 and 0x80000015 (21 with the headers
+/// bit). The bytes are "ab", then 16 as four bytes, H and "c". That is how a queue stores messages, so each is copied in one piece, and a
+/// file can refer to it in the log.
 /// </remarks>
 internal readonly ref struct RunReader
 {

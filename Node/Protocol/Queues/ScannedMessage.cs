@@ -16,6 +16,9 @@ public readonly record struct ScannedMessage(
     byte Priority = 0
 )
 {
-    /// <summary>Where and why it has died; null if it has not, or before cluster level 2.</summary>
+    /// <summary>
+    /// Where and why the message became a dead letter. Null if it is not one, or if it became one before cluster level 2 (the version that
+    /// records this).
+    /// </summary>
     public DeadLetter? DeadLetter { get; init; }
 }

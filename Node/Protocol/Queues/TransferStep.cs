@@ -1,6 +1,9 @@
 namespace Wetware.Protocol.Queues;
 
-/// <summary>The steps that take queues from a source group to a new one. Each can be repeated, or arrive late, without harm.</summary>
+/// <summary>
+/// The steps by which a split moves queues from a source shard (a Raft group) to a new one. Each step can be repeated, or arrive late,
+/// without harm.
+/// </summary>
 internal enum TransferStep : byte
 {
     /// <summary>Copies name and options. The new queue is out of service until <see cref="Open"/>.</summary>
@@ -9,7 +12,7 @@ internal enum TransferStep : byte
     /// <summary>Copies the next messages of a queue that is in service.</summary>
     Draft,
 
-    /// <summary>Takes the queues whose numbers are the fields out of service in the source.</summary>
+    /// <summary>Takes queues out of service in the source. The step's fields hold the numbers of these queues.</summary>
     Close,
 
     /// <summary>Copies the final states of some messages, with the payloads that are missing.</summary>
@@ -24,18 +27,21 @@ internal enum TransferStep : byte
     /// <summary>Stores a key with its value and its revision.</summary>
     Key,
 
-    /// <summary>Puts all queues that have arrived in service, or prepares some of their messages for it.</summary>
+    /// <summary>Puts all copied queues in service. If they have many messages, one step only prepares some of them.</summary>
     Open,
 
     /// <summary>Deletes a closed queue in the source, or some of its messages.</summary>
     Release,
 
     /// <summary>
-    /// Deletes a copy that was not opened, or some of its messages. Later queues get higher numbers. From level 2 on, later changes of keys
-    /// get higher revisions than the step's start.
+    /// Deletes a copy that was not opened, or some of its messages. Later queues get higher numbers. From cluster level 2 (the version of
+    /// the replicated behaviour) on, later changes of keys get higher revisions than the step's start.
     /// </summary>
     Discard,
 
-    /// <summary>Opens all closed queues again, and deletes all copies that were not opened. Only while no split reaches the group.</summary>
+    /// <summary>
+    /// Opens all closed queues again, and deletes all copies that were not opened. Use it only while no split can send further steps to the
+    /// group.
+    /// </summary>
     Revert,
 }

@@ -5,7 +5,7 @@ namespace Wetware.Protocol.Routing;
 
 /// <summary>A node's record of a peer.</summary>
 /// <param name="Peer">The peer.</param>
-/// <param name="Server">The run of the peer's process.</param>
+/// <param name="Server">Identifies this run of the peer's process. It changes when the peer restarts.</param>
 /// <param name="Seq">The number of its latest heartbeat.</param>
 /// <param name="Ttl">The time after the latest heartbeat at which the record expires.</param>
 /// <param name="Host">The host name; empty if the peer does not tell it.</param>

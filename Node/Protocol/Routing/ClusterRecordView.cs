@@ -13,7 +13,7 @@ public readonly ref struct ClusterRecordView
     /// <summary>The peer.</summary>
     public PeerId Peer => PeerId.TryFromBytes(_wire.Peer.Utf8, out var peer) ? peer : PeerId.None;
 
-    /// <summary>The run of the peer's process.</summary>
+    /// <summary>Identifies this run of the peer's process. It changes when the peer restarts.</summary>
     public ServerId Server => new(_wire.Server);
 
     /// <summary>The number of its latest heartbeat.</summary>

@@ -5,8 +5,8 @@ using Wetware.Core.Text;
 namespace Wetware.Protocol.Routing;
 
 /// <summary>
-/// A test that the records of a query must pass, such as <c>cores&gt;=8</c>. A label is compared with a number as a number. Everything
-/// else is in byte order. Immutable.
+/// A test that the records of a query must pass, such as <c>cores&gt;=8</c>. If the operand is a number, a label is compared numerically.
+/// Everything else is compared in byte order. Immutable.
 /// </summary>
 public sealed class Condition
 {
@@ -57,7 +57,9 @@ public sealed class Condition
     /// <summary>The operand, if it is a number for a label.</summary>
     internal decimal? Number { get; }
 
-    /// <summary>The operand of an inequality, if it is a number such as 1,000 or 1k. It stays text for labels that are no numbers.</summary>
+    /// <summary>
+    /// The operand of an inequality, if it is a number such as 1,000 or 1k. Labels that are not numbers are still compared with it as text.
+    /// </summary>
     internal decimal? SpelledNumber { get; }
 
     /// <summary>Whether the short name of a node is compared. It is in no index.</summary>
@@ -67,7 +69,7 @@ public sealed class Condition
     public override string ToString() =>
         (Name.All(char.IsAsciiLetterOrDigit) ? Name : Quote(Name)) + Operators[(int)Relation] + Quote(Value);
 
-    /// <summary>Whether a name means a label, and not something that every node has.</summary>
+    /// <summary>Whether a name refers to a label, and not to a built-in field such as the host or the peer.</summary>
     internal static bool IsLabelName(string name) => name != NodeNameKey && IndexOf(name).Label.Length > 0;
 
     internal static string Quote(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";

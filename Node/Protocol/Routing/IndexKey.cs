@@ -40,7 +40,7 @@ public sealed class IndexKey
     /// <summary>The first eight bytes of the key as a big-endian number. For a server id, its number.</summary>
     internal ulong Head { get; }
 
-    /// <summary>The bits of a row's head that must equal those of <see cref="Head"/>.</summary>
+    /// <summary>The bits in which the first eight bytes of an index entry must equal <see cref="Head"/>.</summary>
     internal ulong Mask { get; }
 
     /// <summary>Makes a key from text.</summary>

@@ -51,7 +51,10 @@ public sealed record Query
             .Where(static parts => parts.Length > 1)
             .Select(static parts => parts[0]);
 
-    /// <summary>The first condition, if it compares the walked label with a number. Then the result is sorted by that label.</summary>
+    /// <summary>
+    /// The first condition, if it compares a number with the label whose index entries the query scans. Then the result is sorted
+    /// numerically by that label.
+    /// </summary>
     internal Condition? NumericOrder =>
         Conditions is [{ Number: not null } first, ..] && Start is not null && Start.Bytes.SequenceEqual(first.Scope.Bytes) ? first : null;
 

@@ -76,7 +76,7 @@ public static class QueryParser
             }
         }
 
-        /// <summary>Chooses the part of an index to walk. What that does not decide remains a condition.</summary>
+        /// <summary>Chooses the part of an index to scan. Whatever that range does not decide remains a condition.</summary>
         public Query Plan()
         {
             var query =
@@ -100,7 +100,7 @@ public static class QueryParser
             var scope = (_from ?? _to)!.Scope;
             if (_from is not { Number: null } && _to is not { Number: null })
             {
-                // The index has 10 before 2, so a range of numbers is not one piece of it.
+                // The index is in byte order, with 10 before 2, so a range of numbers is not contiguous in it.
                 var (low, high) = IsReverse ? (_to, _from) : (_from, _to);
                 var all = Query.Match(scope);
                 all = low is null ? all : all.Where(new Condition(low.Name, Relation.AtLeast, low.Value));

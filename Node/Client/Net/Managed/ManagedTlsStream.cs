@@ -20,7 +20,7 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Sequential
     /// <summary>Room for a full record with its header, padding and tag.</summary>
     private const int ReceiveBytes = RecordBytesMax + 5 + 256;
 
-    /// <summary>Guards the protocol, whose directions share state. Never held during I/O.</summary>
+    /// <summary>Guards the TLS protocol object, in which sending and receiving share state. Never held during I/O.</summary>
     private readonly Lock _lock = new();
     private readonly RecordCrypto _crypto = new();
     private TlsProtocol _protocol = null!;
@@ -53,7 +53,7 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Sequential
         }
         catch (TlsException refused)
         {
-            // The alert tells the other side why, if that is still there.
+            // Send the TLS alert, which tells the other side why, if that side is still connected.
             await SendAsync([], cancellationToken).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw new AuthenticationException(refused.Message, refused);
         }

@@ -11,7 +11,7 @@ internal sealed class RecordCrypto : BcTlsCrypto, IDisposable
 {
     private readonly List<RecordCipher> _ciphers = [];
 
-    /// <summary>A stranger's certificate is limited before it is parsed.</summary>
+    /// <summary>Limits the size of a certificate before it is parsed, because its sender is not authenticated yet.</summary>
     public override TlsCertificate CreateCertificate(short type, byte[] encoding) =>
         encoding.Length <= IdentityLimits.CertificateBytesMax
             ? base.CreateCertificate(type, encoding)

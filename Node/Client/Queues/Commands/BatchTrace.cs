@@ -6,11 +6,14 @@ namespace Wetware.Client;
 /// <summary>The trace of a request that carries the commands of several callers.</summary>
 internal static class BatchTrace
 {
-    /// <summary>Continues the trace of a single command. Several get a new span, with links to those of theirs that are recorded.</summary>
+    /// <summary>
+    /// For a batch of one command, continues that command's trace. For several commands, starts a new span with links to their recorded
+    /// traces.
+    /// </summary>
     /// <returns>The new span, if there is one.</returns>
     public static Activity? Enter<T>(List<T> batch, Func<T, Activity?> traceOf)
     {
-        // A joined command does not belong to the trace of the caller whose thread sends it.
+        // A batched command does not belong to the trace of the caller whose thread sends it.
         var own = batch.Count == 1 && traceOf(batch[0]) is { IsStopped: false } only ? only : null;
         if (Activity.Current != own)
         {

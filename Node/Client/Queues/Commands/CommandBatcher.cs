@@ -10,8 +10,8 @@ namespace Wetware.Client;
 /// sent at once. Otherwise, a command is sent together with all that wait. Safe for concurrent use.
 /// </summary>
 /// <param name="allInFlight">
-/// The batches in flight for all placement groups of the client. They share the limit, so that more groups do not make batches smaller.
-/// Each group can always have one, so none waits for another.
+/// The batches in flight for all placement groups (shards) of the client. They share the limit, so that more groups do not make batches
+/// smaller. Each group can always have one, so none waits for another.
 /// </param>
 internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFlight) : Batcher<TCommand>(isOrdered: true), IWorkItem
     where TCommand : PendingCommand<TStatus>
@@ -20,7 +20,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     public const int InFlightMax = 2;
 
     /// <summary>
-    /// With this many waiting commands, or this many bytes, a second batch is worth its overhead even if the cluster is near.
+    /// With this many waiting commands, or this many bytes, a second batch is worth its overhead even if the cluster answers quickly.
     /// </summary>
     private const int GatheredMax = 512;
     private const int GatheredBytesMax = 64 << 10;
@@ -69,7 +69,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         return sent.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Runs after the callers of a batch, and gives its place to the commands that wait.</summary>
+    /// <summary>Runs after the callers of a batch have been resumed, and lets the next batch start.</summary>
     void IWorkItem.Run()
     {
         Invariant.Check(Interlocked.Decrement(ref _resuming) >= 0);

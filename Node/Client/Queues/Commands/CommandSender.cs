@@ -8,9 +8,9 @@ using Wetware.Protocol;
 namespace Wetware.Client;
 
 /// <summary>
-/// Sends commands to one placement group, so that each takes effect exactly once. Each command carries the id of a command session and a
-/// number, and the state machine remembers its reply under these. So a command whose outcome is unknown can be sent again, through any
-/// node. Safe for concurrent use.
+/// Sends commands to one placement group (a shard), so that each takes effect exactly once. Each command carries the id of a command
+/// session and a number, and the state machine remembers its reply under these. So a command whose outcome is unknown can be sent again,
+/// through any node. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// A client sends a publish as number 7 of session 40. Leader 1 commits it at index 20, and crashes before it answers. The client sends the
@@ -21,7 +21,8 @@ namespace Wetware.Client;
 internal abstract class CommandSender<TStatus>
 {
     /// <summary>
-    /// How long a command is retried while nodes refuse it because a disk is full or has failed. In this time, a sound node can take over.
+    /// How long a command is retried while nodes refuse it because a disk is full or has failed. In this time, a healthy node can take
+    /// over.
     /// </summary>
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
 
@@ -37,7 +38,7 @@ internal abstract class CommandSender<TStatus>
 
     /// <param name="target">Takes the commands to the leader.</param>
     /// <param name="group">The placement group, if the target needs one.</param>
-    /// <param name="places">The replies that a command session keeps.</param>
+    /// <param name="places">The number of replies that each command session keeps.</param>
     protected CommandSender(ICommandTarget target, GroupId group, int places) =>
         (_target, _group, _sessions) = (target, group, new CommandSessions(OpenSessionAsync, places));
 
@@ -71,8 +72,8 @@ internal abstract class CommandSender<TStatus>
     public bool HasSession => _sessions.IsOpen;
 
     /// <summary>
-    /// Whether a command that is sent now stays behind those in flight. It may not while commands wait for the first session, or while the
-    /// route to the leader changes.
+    /// Whether a command that is sent now is sure to arrive after those in flight. That is not guaranteed while commands wait for the first
+    /// session, or while the route to the leader changes.
     /// </summary>
     public bool KeepsOrder => HasSession && !_target.IsRerouting;
 
@@ -165,7 +166,7 @@ internal abstract class CommandSender<TStatus>
         }
     }
 
-    /// <summary>Opens a command session, and returns its number. One may be opened twice; the unused one expires.</summary>
+    /// <summary>Opens a command session, and returns its number. A retry may open a second session; the unused one expires.</summary>
     protected abstract Task<ulong> OpenSessionAsync(ulong secret);
 
     protected abstract bool IsSessionUnknown(TStatus status);
@@ -244,7 +245,7 @@ internal abstract class CommandSender<TStatus>
         public readonly WetwareException Fail(string message) =>
             new(IsInDoubt ? FailureReason.OutcomeUnknown : FailureReason.Unavailable, message);
 
-        /// <summary>Records an attempt whose outcome is unknown. No later failure takes that back.</summary>
+        /// <summary>Records an attempt whose outcome is unknown. The outcome then stays unknown, however later attempts fail.</summary>
         private void Doubt()
         {
             if (_effect == Effect.None)

@@ -5,9 +5,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The command sessions of one sender, and their free places. A place is a slot in which the state machine keeps the reply to one command.
-/// A session has <see cref="QueueLimits.SessionWindow"/> of them, so many concurrent commands need several sessions. Safe for concurrent
-/// use.
+/// The command sessions of one sender, and their free places. A command session is the state by which the cluster recognizes retries. A
+/// place is a slot in which the state machine keeps the reply to one command. A session has <see cref="QueueLimits.SessionWindow"/> of
+/// them, so many concurrent commands need several sessions. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// With a window of W, the first place serves the numbers 1, 1 + W, 1 + 2W and so on. Number 1 + W overwrites the reply to number 1. So it
@@ -17,7 +17,7 @@ namespace Wetware.Client;
 /// <param name="places">The places that are used in the window of each session. Each keeps a reply.</param>
 internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
 {
-    /// <summary>The number of concurrent commands, if all places are used. Further callers wait.</summary>
+    /// <summary>The maximum number of concurrent commands, if every session uses all its places. Further callers wait.</summary>
     private const int WindowMax = 1_024;
 
     private const int SessionsMax = WindowMax / QueueLimits.SessionWindow;
@@ -176,7 +176,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
         }
     }
 
-    /// <summary>A session of the queue machine. It may have expired there.</summary>
+    /// <summary>A command session that was opened in the replicated state machine. It may have expired there.</summary>
     internal sealed class Opened(ulong id)
     {
         public ulong Id => id;

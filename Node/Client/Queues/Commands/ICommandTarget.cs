@@ -3,7 +3,7 @@ using Wetware.Protocol;
 
 namespace Wetware.Client;
 
-/// <summary>Takes encoded commands to the leader of their group. Safe for concurrent use.</summary>
+/// <summary>Delivers encoded commands to the leader of their placement group (a shard). Safe for concurrent use.</summary>
 internal interface ICommandTarget
 {
     /// <inheritdoc cref="SessionOwner.IsRecovering"/>
@@ -12,7 +12,9 @@ internal interface ICommandTarget
     /// <summary>Whether the route to the leader is about to change, so that later commands could overtake those in flight.</summary>
     bool IsRerouting => false;
 
-    /// <summary>The cluster level that a group is likely to have reached; 0 if it is not known.</summary>
+    /// <summary>
+    /// The cluster level (the version of the replicated behaviour) that a group is likely to have reached; 0 if it is not known.
+    /// </summary>
     int LevelOf(GroupId group) => 0;
 
     /// <summary>Sends a command once.</summary>

@@ -17,14 +17,17 @@ internal static class IdempotentCommands
         };
 
     /// <summary>
-    /// The queue whose placement group executes a command. For an operation on keys, the id has only a group and no queue number.
+    /// The queue whose placement group (shard) executes a command. For an operation on keys, the id has only a group and no queue number.
     /// </summary>
     public static QueueId PlaceOf(QueueCommand command) =>
         command.Operations is [var first, ..] all
             ? all.FirstOrDefault(static one => one.Kind != OperationKind.Enqueue, first).Queue
             : command.Queue;
 
-    /// <summary>Whether a command only ends or extends leases. Their tokens already keep a repeat from doing harm.</summary>
+    /// <summary>
+    /// Whether a command only ends or extends leases. Such a command is safe to repeat, because it only acts on the lease that its token
+    /// names.
+    /// </summary>
     public static bool IsSettlement(QueueCommand command) =>
         command is { Kind: CommandKind.Transact, Operations.Count: > 0 }
         && command.Operations.All(static one => one.Kind is OperationKind.Ack or OperationKind.Nack or OperationKind.Extend);
@@ -56,8 +59,8 @@ internal static class IdempotentCommands
 
     private static async Task<QueueReply> RouteAsync(PinnedCommands commands, QueueCommand given, Idempotency key, CancellationToken stop)
     {
-        // An ack first skips the groups in which its queue was before a split, so that it does not wait for them. If it was recorded there,
-        // its lease has ended, and the reply LeaseLost starts the full search.
+        // The idempotency record may be in a group that had the queue before a split. An ack first skips those groups, so that it does not
+        // wait for them. If the ack was recorded in one of them, its lease has ended, and the reply LeaseLost starts the full search.
         var searchesFormerGroups = !IsSettlement(given);
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {

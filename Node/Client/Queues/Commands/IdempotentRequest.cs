@@ -8,12 +8,13 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The idempotency key of a request that manages a queue. One command of the request writes the record, in its own placement group. Each
-/// method throws <see cref="KeyReusedException"/> if the key belongs to another request.
+/// The idempotency key of a request that manages a queue. One command of the request writes the idempotency record (its reply, and a note
+/// from the caller), in the placement group (shard) that executes this command. Each method throws <see cref="KeyReusedException"/> if the
+/// key belongs to another request.
 /// </summary>
 /// <param name="commands">Sends the commands.</param>
 /// <param name="key">The key.</param>
-/// <param name="findGroups">Returns the groups in which an earlier attempt can have written the record; null for only the first.</param>
+/// <param name="findGroups">Returns the groups in which an earlier attempt can have written the record; null for only group 1.</param>
 internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key, Func<Task<IEnumerable<GroupId>>>? findGroups)
 {
     /// <summary>Looks up the reply and the note that an earlier attempt has recorded under the key; null if there is none.</summary>
@@ -30,8 +31,13 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
         return null;
     }
 
-    /// <summary>Executes a command that writes the record, unless another attempt has written it. Needs cluster level 7.</summary>
-    /// <returns>The record; or a reply without a note, if the command has failed or has no room for it.</returns>
+    /// <summary>
+    /// Executes a command that writes the record, unless another attempt has written it. Needs cluster level 7 (the version of the
+    /// replicated behaviour).
+    /// </summary>
+    /// <returns>
+    /// The recorded reply with its note. The reply has no note if the command has failed, or if there was no room for the record.
+    /// </returns>
     public async Task<QueueReply> ExecuteAsync(QueueCommand command, byte[] note, CancellationToken stop)
     {
         // A concurrent attempt may have finished first. Having seen its effect, this attempt may have chosen a command for another group,

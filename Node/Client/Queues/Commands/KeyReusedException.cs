@@ -8,7 +8,8 @@ internal sealed class KeyReusedException(QueueId place)
     : WetwareException(FailureReason.Conflict, "the idempotency key was used for another request")
 {
     /// <summary>
-    /// Where to look for the record of the other request: in the group of this queue, and in the groups from which the queue has moved.
+    /// Where to look for the record of the other request: in the placement group (shard) of this queue, and in the groups from which the
+    /// queue has moved.
     /// </summary>
     public QueueId Place => place;
 }

@@ -3,12 +3,12 @@ using Wetware.Core;
 namespace Wetware.Client;
 
 /// <summary>
-/// Decides whether the commands of a group go directly to its leader, or through the node of the session. Safe for concurrent use.
+/// Decides whether the commands of a Raft group go directly to its leader, or through the node of the session. Safe for concurrent use.
 /// Invariant: all commands in flight take the same route, unless that route has failed.
 /// </summary>
 /// <remarks>
-/// Node 2 is forwarding batch A to the leader when the connection to the leader opens. If batch B took that at once, it could arrive before
-/// A. So B follows A through node 2, or waits in its batcher, and the way changes when nothing is in flight.
+/// Node 2 is forwarding batch A to the leader when the connection to the leader opens. If batch B used the new connection at once, it could
+/// arrive before A. So B follows A through node 2, or waits in its batcher, and the route changes when nothing is in flight.
 /// </remarks>
 internal sealed class LeaderChoice
 {
@@ -31,8 +31,8 @@ internal sealed class LeaderChoice
     public bool IsChanging => Usable(_wanted) != Usable(_current);
 
     /// <summary>Chooses the route of a command, which counts as in flight until <see cref="End"/>.</summary>
-    /// <param name="links">The links of the session's node; null if it can have none.</param>
-    /// <returns>The link for it; null for the session's node.</returns>
+    /// <param name="links">The direct connections to leaders that belong to the session's node; null if there can be none.</param>
+    /// <returns>The direct connection to use; null to send the command through the session's node.</returns>
     public LeaderLink? Begin(LeaderLinks? links)
     {
         lock (_gate)

@@ -17,14 +17,18 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
     public Activity? Trace { get; set; }
 
     /// <summary>
-    /// The cluster level whose encodings the command may use; 0 if the level is unknown, so that only those of every level are used.
+    /// The cluster level (the version of the replicated behaviour and format) whose encodings the command may use. It is 0 if the level is
+    /// unknown; then only encodings that every level accepts are used.
     /// </summary>
     public int Level { get; set; }
 
     /// <summary>Memory for the reply of an attempt.</summary>
     public PooledBuffer ReplyBuffer => _replyBuffer ??= PooledBuffer.Rent();
 
-    /// <summary>Whether a repetition does no harm. Then it needs no command session, and its outcome is never in doubt.</summary>
+    /// <summary>
+    /// Whether a repetition does no harm. Then it needs no command session (by which the cluster recognizes retries), and its outcome is
+    /// never in doubt.
+    /// </summary>
     public abstract bool IsIdempotent { get; }
 
     /// <summary>Encodes the command. The bytes are valid until the next call.</summary>
@@ -39,7 +43,7 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
     /// </summary>
     public virtual bool TryFallBack(TStatus status) => false;
 
-    /// <summary>Takes the machine's reply.</summary>
+    /// <summary>Reads the state machine's reply into this command, and returns its status.</summary>
     /// <exception cref="Capnp.DecodeException">It is malformed.</exception>
     public abstract TStatus ReadReply(ReadOnlyMemory<byte> reply);
 

@@ -11,15 +11,15 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// Sends commands and queries to the queues of one incarnation of a cluster, and owns the command sessions for it. Once the session reaches
-/// another incarnation, such as a restored cluster, each call fails with an <see cref="IncarnationException"/> or an unknown outcome. Safe
-/// for concurrent use.
+/// Sends commands and queries to the queues of one incarnation of a cluster; a restore or recovery starts a new incarnation. Owns the
+/// command sessions, by which the cluster recognizes retries. Once the client is connected to another incarnation, each call fails with an
+/// <see cref="IncarnationException"/> or an unknown outcome. Safe for concurrent use.
 /// </summary>
 internal sealed class PinnedCommands : IQueueCommands
 {
     private readonly PinnedSession _source;
 
-    // Each placement group has its own command sessions.
+    // Each placement group (shard) has its own command sessions.
     private readonly ConcurrentDictionary<GroupId, QueueSender> _senders = new();
     private readonly StrongBox<int> _inProgress = new();
 
@@ -319,7 +319,9 @@ internal sealed class PinnedCommands : IQueueCommands
         await FetchLeftOutAsync(command, await SendAsync(command, cancellationToken).ConfigureAwait(false), cancellationToken)
             .ConfigureAwait(false);
 
-    /// <summary>Reads the leased messages that are too large for their reply, or damaged on the leader.</summary>
+    /// <summary>
+    /// Fetches the payloads that a lease's reply has left out, because they are too large for the reply or damaged on the leader.
+    /// </summary>
     public async ValueTask<QueueReply> FetchLeftOutAsync(QueueCommand command, QueueReply reply, CancellationToken cancellationToken)
     {
         if (!reply.Messages.Any(static message => message.IsLeftOut))

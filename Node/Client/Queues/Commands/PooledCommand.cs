@@ -38,7 +38,8 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     private Runs _runs;
 
     /// <summary>
-    /// The command as its caller gave it; null for a plain transaction in one group, which <see cref="Operations"/> holds instead.
+    /// The command as its caller gave it; null for a plain transaction (one group, no idempotency key), whose operations are in
+    /// <see cref="Operations"/> instead.
     /// </summary>
     public QueueCommand? Given => _given;
 
@@ -46,7 +47,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     public Span<QueueOperation> Operations =>
         _several is null ? new Span<QueueOperation>(ref _one)[.._count] : CollectionsMarshal.AsSpan(_several.Operations);
 
-    /// <summary>The placement group that carries it out.</summary>
+    /// <summary>The placement group (shard) that executes the command.</summary>
     public GroupId Group => _given?.Group ?? (Operations is [var first, ..] ? first.Queue : default).Group;
 
     public override bool IsIdempotent => _place is not null;
@@ -110,7 +111,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         return pending;
     }
 
-    /// <summary>The command that opens a session.</summary>
+    /// <summary>The command that opens a command session, the state by which the cluster recognizes retries.</summary>
     public static PooledCommand OpenSession(ulong secret) => At(QueueCommand.OpenSession, new(0, secret));
 
     /// <summary>A command whose caller has chosen its session and number.</summary>
@@ -241,8 +242,9 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
     /// <summary>Switches to the plain encoding if the group has refused the compact one as malformed.</summary>
     /// <remarks>
-    /// During an upgrade, node 1 reports level 8, while group 5 is still at level 7. Group 5 cannot read a command with runs, and refuses
-    /// it without any effect. The caller must not see that as an error.
+    /// During an upgrade, node 1 reports cluster level 8 (the version of the replicated behaviour and format), while group 5 is still at
+    /// level 7. Group 5 cannot read a command in the compact encoding, and refuses it without any effect. The caller must not see that as
+    /// an error.
     /// </remarks>
     public override bool TryFallBack(QueueStatus status)
     {
@@ -320,7 +322,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     }
 
     /// <summary>
-    /// Enters the stage that <see cref="Status"/> implies, and returns the room for the outcomes: none unless the command has succeeded.
+    /// Enters the stage that <see cref="Status"/> implies, and returns the space for the outcomes: none unless the command has succeeded.
     /// </summary>
     private Span<OperationResult> PrepareOutcomes()
     {
@@ -334,10 +336,12 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         return Outcomes;
     }
 
-    /// <summary>The life of the object between two visits to its pool.</summary>
+    /// <summary>The stages that the object passes through between being rented and being returned to its pool.</summary>
     private enum Stage : byte
     {
-        /// <summary>Nobody may use it. Invariant: it is neither encoded, answered nor returned in this stage.</summary>
+        /// <summary>
+        /// The object is in its pool, and must not be used. Invariant: it is not encoded, answered or returned in this stage.
+        /// </summary>
         Pooled,
 
         /// <summary>A caller has rented it, and no reply has arrived.</summary>
@@ -353,7 +357,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     }
 
     /// <summary>
-    /// Whether the command has used the compact encoding of cluster level 8, which joins similar operations to runs and ranges.
+    /// Whether the command has used the compact encoding of cluster level 8, which packs consecutive similar operations together.
     /// </summary>
     private enum Runs : byte
     {

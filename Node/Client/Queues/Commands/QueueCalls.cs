@@ -8,16 +8,17 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// Takes queries to the current node of a session: with a call, or directly if the node is in this process. Safe for
-/// concurrent use.
+/// Delivers queries to the current node of a session: by RPC, or directly if the node is in this process. Safe for concurrent use.
 /// </summary>
 internal sealed class QueueCalls(PinnedSession source)
 {
     /// <summary>
-    /// Answers an encoded query. If its node is lost, or has no leader while another node has one, the next one answers. Without a quorum,
-    /// it is retried if the session's owner <see cref="SessionOwner.RetriesQueries"/>.
+    /// Answers an encoded query. The query moves to another node if its node is lost, or knows no leader while another node does. Without a
+    /// quorum, the query is retried if the session's owner <see cref="SessionOwner.RetriesQueries"/>.
     /// </summary>
-    /// <returns>The answer, which can lie in <paramref name="answer"/>. After an exception, the node may still use it.</returns>
+    /// <returns>
+    /// The answer, which can lie in <paramref name="answer"/>. After an exception, the node may still be using that buffer.
+    /// </returns>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<ReadOnlyMemory<byte>> QueryAsync(
         GroupId group,

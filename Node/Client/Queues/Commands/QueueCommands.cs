@@ -5,7 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The commands and queries of the queue machine, for programs that need more than <see cref="MessageQueue"/>. Safe for concurrent use.
+/// The commands and queries of the replicated state machine that holds the queues and keys, for programs that need more than
+/// <see cref="MessageQueue"/>. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// A command that is in progress when the cluster is restored fails. Programs that keep lease tokens or offsets must discard them when
@@ -26,7 +27,7 @@ public sealed class QueueCommands : IQueueCommands
 
     internal QueueOwners Owners { get; }
 
-    /// <summary>The commands for the current incarnation of the cluster.</summary>
+    /// <summary>The commands for the current incarnation of the cluster. A restore or recovery starts a new incarnation.</summary>
     internal PinnedCommands Current
     {
         get
@@ -61,7 +62,9 @@ public sealed class QueueCommands : IQueueCommands
             ? RetryAsync(commands => commands.QueryAsync(query, cancellationToken))
             : Current.QueryAsync(query, cancellationToken);
 
-    /// <summary>Runs idempotent work that uses only names. If the incarnation ends meanwhile, the work starts again in the next.</summary>
+    /// <summary>
+    /// Runs idempotent work that refers to queues only by name. If the cluster is restored or recovered meanwhile, the work starts again.
+    /// </summary>
     internal async Task<T> RetryAsync<T>(Func<PinnedCommands, Task<T>> work)
     {
         while (true)

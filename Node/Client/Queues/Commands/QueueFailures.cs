@@ -8,7 +8,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Converts rejections of the queue machine to exceptions, and checks limits before a command is sent.</summary>
+/// <summary>Converts rejections by the queues' state machine to exceptions, and checks limits before a command is sent.</summary>
 internal static class QueueFailures
 {
     /// <exception cref="WetwareException">The name is too long.</exception>
@@ -128,8 +128,8 @@ internal static class QueueFailures
     }
 
     /// <summary>
-    /// The failure of a transaction below cluster level 5, where a queue at its limit of accepted messages skips a message while the other
-    /// operations take effect.
+    /// The failure for a transaction that was applied only in part. Below cluster level 5 (the version of the replicated behaviour), a
+    /// queue at its limit of accepted messages skips a message while the other operations take effect.
     /// </summary>
     public static WetwareException LeftOut(string queue) =>
         new(

@@ -7,8 +7,8 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// Tracks the queues that splits have moved to other placement groups. A command goes to the new group only after the old one has refused
-/// it, so it still takes effect once. Safe for concurrent use.
+/// Tracks the queues that splits have moved to other placement groups (shards). A command goes to the new group only after the old one has
+/// refused it, so it still takes effect once. Safe for concurrent use.
 /// </summary>
 internal sealed class QueueMoves(ISessionSource source)
 {
@@ -68,12 +68,12 @@ internal sealed class QueueMoves(ISessionSource source)
     }
 
     /// <summary>
-    /// Routes a transaction whose leases seem to be in several groups. A lease from before a split still names the old group, so the moves
-    /// of its queue are looked up.
+    /// Routes a transaction whose leases or keys seem to be in several groups. A lease from before a split still names the old group, so
+    /// the moves of its queue are looked up.
     /// </summary>
     /// <param name="command">The transaction, as its caller has made it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="WetwareException">A split has separated them.</exception>
+    /// <exception cref="WetwareException">A split has moved the transaction's leases and keys into different groups.</exception>
     public async ValueTask<QueueCommand> GatherAsync(QueueCommand command, CancellationToken cancellationToken)
     {
         var followed = Follow(command);

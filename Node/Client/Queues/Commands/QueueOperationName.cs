@@ -4,8 +4,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>The name of a queue command in OpenTelemetry's messaging conventions.</summary>
-/// <param name="Name">The operation, in this product's words.</param>
-/// <param name="Type">The operation, in the conventions' words.</param>
+/// <param name="Name">The name of the operation in Wetware, such as "lease".</param>
+/// <param name="Type">The type of the operation in the conventions, such as "receive".</param>
 /// <param name="Queue">The queue; none if the command affects several.</param>
 /// <param name="Sent">The number of messages that it sends.</param>
 internal readonly record struct QueueOperationName(string Name, string Type, QueueId Queue, int Sent)

@@ -8,15 +8,16 @@ using Outcome = Wetware.Protocol.Outcome;
 namespace Wetware.Client;
 
 /// <summary>
-/// Takes the commands of one placement group to its leader. They go to the session's node: with a call, or directly if that is in this
-/// process. While that node forwards many, they take a connection to the leader instead, and return to the node after any trouble there.
-/// Safe for concurrent use.
+/// Delivers the commands of one placement group (a shard) to its leader. They go to the session's node: by RPC, or directly if that node is
+/// in this process. While that node forwards many commands, they use a direct connection to the leader instead. After any failure on that
+/// connection, they go to the session's node again. Safe for concurrent use.
 /// </summary>
 internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
 {
     /// <summary>
     /// How long a command waits for an answer over a direct connection to the leader. Then it is sent through the node of the session,
-    /// which notices a frozen leader sooner than a client. If the leader was only slow, its command session removes the duplicate.
+    /// which notices a frozen leader sooner than a client. If the leader was only slow, the cluster recognizes the duplicate by the
+    /// command's number.
     /// </summary>
     private static readonly TimeSpan s_leaderPatience = TimeSpan.FromSeconds(0.5);
 

@@ -4,16 +4,18 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Sends commands to the queues and keys of one placement group, each with effect exactly once. Safe for concurrent use.</summary>
+/// <summary>
+/// Sends commands to the queues and keys of one placement group (a shard), so that each takes effect exactly once. Safe for concurrent use.
+/// </summary>
 internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
 {
     private readonly TransactionBatcher _messages;
     private readonly TransactionBatcher _puts;
     private readonly TransactionBatcher _updates;
 
-    /// <param name="target">Takes the commands to the leader.</param>
+    /// <param name="target">Delivers the commands to the leader.</param>
     /// <param name="group">The placement group.</param>
-    /// <param name="allInFlight">Counts the batches of the client's senders; null if this is the only one.</param>
+    /// <param name="allInFlight">Counts the batches in flight of all the client's senders; null if this is the only sender.</param>
     public QueueSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null)
         : base(target, group, QueueLimits.SessionWindow)
     {
@@ -28,7 +30,8 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
 
     public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
-        // A lookup of an idempotency key changes nothing. It needs no command session, and opening one would cost a commit.
+        // A lookup of an idempotency key changes nothing. It needs no command session (by which the cluster recognizes retries), and
+        // opening one would cost a commit.
         var isRecall = command is { Kind: CommandKind.Tick, Idempotency: not null };
         var pending = isRecall ? PooledCommand.At(command, default) : PooledCommand.Of(command);
         await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);
@@ -42,7 +45,7 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
         return reply;
     }
 
-    /// <summary>Carries out a command, which then has its reply. It allocates nothing unless an attempt fails.</summary>
+    /// <summary>Executes a command, and stores the reply in the command. It allocates nothing unless an attempt fails.</summary>
     public ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
         QueueTelemetry.NameIfWatched(command) is { } name
             ? Telemetry.WatchAsync(name, command, this, cancellationToken)
@@ -68,7 +71,7 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
         return batcher.JoinAsync(command, cancellationToken);
     }
 
-    /// <summary>Sends a command outside any batch, and returns it to its pool.</summary>
+    /// <summary>Sends a command outside any batch, and then returns the command object to its pool.</summary>
     public async Task<QueueReply> SendAloneAsync(PooledCommand command, CancellationToken cancellationToken)
     {
         await SendAsync(command, cancellationToken).ConfigureAwait(false);

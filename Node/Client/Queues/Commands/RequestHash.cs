@@ -37,7 +37,7 @@ internal sealed class RequestHash : IDisposable
 
     public void Add(string text) => Add(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Adds an operation without its placement group, which a split changes.</summary>
+    /// <summary>Adds an operation without its placement group (shard), because a split can move the queue to another group.</summary>
     public void Add(in QueueOperation operation)
     {
         AddNumbers((ulong)operation.Kind, operation.Queue.Value, operation.Token.Offset, operation.Token.Lease, operation.Revision);
@@ -47,7 +47,7 @@ internal sealed class RequestHash : IDisposable
         Add(operation.Payload.Span);
         Add(operation.Error ?? "");
 
-        // The order of a dictionary can differ from process to process.
+        // The headers are sorted, because the order of a dictionary can differ from process to process.
         var headers = QueueFailures.Headers(operation.Headers);
         AddNumbers((ulong)headers.Count);
         foreach (var (name, value) in headers.OrderBy(static header => header.Key, StringComparer.Ordinal))

@@ -11,7 +11,7 @@ namespace Wetware.Client;
 /// concurrent use.
 /// </summary>
 /// <param name="sender">Sends the commands.</param>
-/// <param name="allInFlight">The batches in flight for all placement groups of the client.</param>
+/// <param name="allInFlight">The batches in flight for all placement groups (shards) of the client.</param>
 internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allInFlight)
     : CommandBatcher<PooledCommand, QueueStatus>(allInFlight)
 {
@@ -37,7 +37,8 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
 
     /// <summary>
     /// Whether a command is a compare-and-swap of an existing key. These have their own batcher, so that their conflicts delay no put. The
-    /// conditional creation of a key is never batched: locks are ordered by its revision, which a batch would share.
+    /// conditional creation of a key is never batched: the waiters of a lock are ordered by the revision that created their keys, and all
+    /// commands of a batch share one revision.
     /// </summary>
     public static bool IsUpdate(PooledCommand command) =>
         command.Operations
@@ -157,7 +158,9 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         }
     }
 
-    /// <summary>If the transaction is refused, perhaps because of a single caller's part, each part is sent alone.</summary>
+    /// <summary>
+    /// Sends the commands as one transaction. If that is refused, perhaps because of a single caller's command, each command is sent alone.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask SendTogetherAsync(List<PooledCommand> batch)
     {

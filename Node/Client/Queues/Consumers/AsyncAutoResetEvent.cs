@@ -2,7 +2,10 @@ using System.Threading.Tasks.Sources;
 
 namespace Wetware.Client;
 
-/// <summary>Wakes one loop on the thread pool, without allocating. Any thread can set it; one caller at a time can wait.</summary>
+/// <summary>
+/// An auto-reset event that resumes its waiter on the thread pool, without allocating. Any thread can set it; one caller at a time can
+/// wait.
+/// </summary>
 internal sealed class AsyncAutoResetEvent : IValueTaskSource
 {
     private const int Clear = 0;

@@ -6,7 +6,9 @@ namespace Wetware.Client;
 /// <summary>Describes and reports the errors after which a consumer goes on.</summary>
 internal static class ConsumerErrors
 {
-    /// <summary>Tells the callback, or else the logger. Standard error is the last resort, so that no message fails in silence.</summary>
+    /// <summary>
+    /// Reports an error to the callback, or else to the logger. Standard error is the last resort, so that no message fails in silence.
+    /// </summary>
     public static void Report(Action<WetwareException>? callback, SessionOwner? owner, WetwareException failure)
     {
         if ((callback ?? owner?.Log) is { } report)
@@ -15,14 +17,16 @@ internal static class ConsumerErrors
             return;
         }
 
-        // The text can quote a payload.
+        // Control characters are replaced, because the text can quote a payload.
         Console.Error.WriteLine($"Wetware: {string.Concat(failure.Message.Select(static c => char.IsControl(c) ? ' ' : c))}");
     }
 
-    /// <summary>An exception as the error of a dead letter.</summary>
+    /// <summary>Formats an exception as the error text of a dead letter.</summary>
     public static string Describe(Exception failure) => Shorten($"{failure.GetType().Name}: {failure.Message}");
 
-    /// <summary>Cuts off what no dead letter keeps, and replaces half surrogate pairs, which have no encoding.</summary>
+    /// <summary>
+    /// Truncates an error text to the size that a dead letter stores, and replaces unpaired surrogates, which UTF-8 cannot encode.
+    /// </summary>
     public static string Shorten(string error)
     {
         Span<byte> bytes = stackalloc byte[QueueLimits.ErrorBytesMax];

@@ -13,24 +13,30 @@ public sealed record HandlerOptions
     public int Concurrency { get; init; } = 1;
 
     /// <summary>The number of further messages that are leased and wait in this process, 0 to 1,024.</summary>
-    /// <remarks>If all handlers are busy and none returns for <see cref="Visibility"/>, they go back to the queue.</remarks>
+    /// <remarks>
+    /// If all handlers are busy and none returns for <see cref="Visibility"/>, the prefetched messages go back to the queue.
+    /// </remarks>
     public int Prefetch { get; init; } = 8;
 
     /// <inheritdoc cref="ConsumeOptions.Visibility"/>
     public TimeSpan Visibility { get; init; } = ConsumeOptions.Default.Visibility;
 
     /// <summary>
-    /// The delay of a message after its first failed attempt. Each further one doubles it. It is up to a quarter shorter at random, so that
-    /// messages that failed together do not return together.
+    /// The delay of a message after its first failed attempt. Each further failure doubles the delay. The delay is up to a quarter shorter
+    /// at random, so that messages that failed together do not return together.
     /// </summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The limit of that delay, up to a year. If <see cref="RetryDelay"/> is longer, that is the delay of each attempt.</summary>
+    /// <summary>
+    /// The upper limit of the growing retry delay, up to a year. If <see cref="RetryDelay"/> is longer, every retry waits for that time
+    /// instead.
+    /// </summary>
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// How long a handler can take, from 10 ms to 30 days; null for no limit. Then its token is cancelled, and the attempt fails if it throws.
-    /// If it goes on for as long again, or for 5 s, the attempt fails without it, and the next handler starts beside it.
+    /// How long a handler can take, from 10 ms to 30 days; null for no limit. At the timeout, the handler's token is cancelled, and the
+    /// attempt fails if the handler throws. The handler then gets a grace period as long as the timeout, but at most 5 s. If it is still
+    /// running after that, the attempt fails anyway, and the next handler starts while this one runs on.
     /// </summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -39,18 +45,18 @@ public sealed record HandlerOptions
 
     /// <summary>
     /// Called on any thread for each error after which the consumer goes on: a <see cref="MessageException"/>, a damaged message, or an
-    /// outage. By default, each goes to the logger of the node or host, or without one to standard error. If the callback throws, the
-    /// consumer drains and ends with that exception.
+    /// outage. By default, each error goes to the logger of the node or the .NET host, or to standard error if there is no logger. If the
+    /// callback throws, the consumer drains and ends with that exception.
     /// </summary>
     public Action<WetwareException>? OnError { get; init; }
 
-    /// <summary>Ends the drain before its timeout.</summary>
+    /// <summary>When cancelled, stops the wait for running handlers before the drain timeout.</summary>
     internal CancellationToken DrainLimit { get; init; }
 
-    /// <summary>Receives the pool when the consumer starts.</summary>
+    /// <summary>Called with the handler pool when the consumer starts.</summary>
     internal Action<HandlerPool>? Observe { get; init; }
 
-    /// <summary>The delay after a failed attempt. The first is 1.</summary>
+    /// <summary>The delay after a failed attempt. Attempts are numbered from 1.</summary>
     internal TimeSpan DelayAfter(uint attempt)
     {
         var doubled = Math.ScaleB(RetryDelay.Ticks, (int)Math.Clamp(attempt, 1, 64) - 1);

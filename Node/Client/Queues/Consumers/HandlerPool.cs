@@ -6,12 +6,15 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Runs the handlers of one consumer, a limited number at a time, in the order of their leases. One loop adds the messages and waits for
-/// room; the slots call back from any thread.
+/// Runs the handlers of one consumer, a limited number at a time, in the order of their leases. A single leasing loop adds the messages and
+/// waits for free capacity. Each message runs in a <c>HandlerSlot</c>, which calls back from any thread.
 /// </summary>
 internal sealed class HandlerPool : IDisposable
 {
-    /// <summary>Handlers that ignore their timeouts and have lost their places. Further ones keep theirs, so the consumer gets stuck.</summary>
+    /// <summary>
+    /// The most handlers that can run on past their timeouts without counting against the concurrency. Further ones still count, so the
+    /// consumer eventually gets stuck.
+    /// </summary>
     private const int HungMax = 64;
 
     /// <summary>How long interrupted handlers and the last acks can take. Then their leases expire by themselves.</summary>
@@ -21,7 +24,9 @@ internal sealed class HandlerPool : IDisposable
     private readonly List<HandlerSlot> _all = [];
     private readonly Stack<HandlerSlot> _free = new();
 
-    /// <summary>Invariant: it is empty unless all handlers run.</summary>
+    /// <summary>
+    /// The slots whose messages wait for a handler. Invariant: it is empty unless the maximum number of handlers is running.
+    /// </summary>
     private readonly Queue<HandlerSlot> _waiting = new();
     private readonly AsyncAutoResetEvent _changed = new();
     private readonly CancellationTokenSource _stop;
@@ -32,7 +37,7 @@ internal sealed class HandlerPool : IDisposable
     private int _running;
     private int _hung;
 
-    /// <summary>The timestamp of the first sweep that found all handlers busy; null if one has returned since.</summary>
+    /// <summary>The timestamp of the first periodic check that found all handlers busy; null if a handler has returned since.</summary>
     private long? _busySince;
     private volatile bool _isStalled;
     private volatile bool _hasLeased;
@@ -60,7 +65,7 @@ internal sealed class HandlerPool : IDisposable
 
     public HandlerOptions Options { get; }
 
-    /// <summary>Stops the consumer, which then throws the exception.</summary>
+    /// <summary>Catches exceptions from callbacks. Such an exception stops the consumer, which then throws it.</summary>
     public Guard Guard { get; }
 
     /// <summary>Cancelled when no more handlers start.</summary>
@@ -68,20 +73,24 @@ internal sealed class HandlerPool : IDisposable
 
     public bool IsStopping => Stopping.IsCancellationRequested;
 
-    /// <summary>Whether the cluster has let the consumer ask for messages.</summary>
+    /// <summary>
+    /// Whether the consumer has started to lease: the cluster has accepted a lease command, or the consumer reads a partitioned queue.
+    /// </summary>
     public bool HasLeased
     {
         get => _hasLeased;
         set => _hasLeased = value;
     }
 
-    /// <summary>Whether all handlers are busy, and none has returned for a visibility timeout. It then holds no further messages.</summary>
+    /// <summary>
+    /// Whether all handlers are busy, and none has returned for a visibility timeout. The pool then holds no prefetched messages.
+    /// </summary>
     public bool IsStalled => _isStalled;
 
-    /// <summary>Whether all places are taken by handlers that ignore their timeouts.</summary>
+    /// <summary>Whether no handler can start, because too many handlers run on past their timeouts.</summary>
     public bool IsStuck => Volatile.Read(ref _hung) >= HungMax + Options.Concurrency;
 
-    /// <summary>The number of messages that run or wait at most.</summary>
+    /// <summary>The maximum number of messages that are being handled or are prefetched.</summary>
     public int Capacity => Options.Concurrency + Options.Prefetch;
 
     /// <summary>The number of messages whose leases have not ended.</summary>
@@ -96,7 +105,10 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
-    /// <summary>The number of messages to lease now. It waits for half of the prefetched ones, so that leases come in batches.</summary>
+    /// <summary>
+    /// The number of messages to lease now. It is 0 while more than half of the prefetch limit is still waiting, so that leases come in
+    /// batches.
+    /// </summary>
     public int Room
     {
         get
@@ -112,7 +124,9 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
-    /// <summary>Whether a message that is leased alone could start at once, and beside no other such message.</summary>
+    /// <summary>
+    /// Whether a message that must be leased alone could start at once: a handler is free, and no other such message is held.
+    /// </summary>
     public bool CanStartAlone
     {
         get
@@ -208,7 +222,7 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
-    /// <summary>The end of the node or client is no outage. The consumer fails with it.</summary>
+    /// <summary>Reports an outage, unless the node or client has ended. In that case, the consumer fails instead.</summary>
     public void ReportOutage(WetwareException failure)
     {
         if (_owner?.EndReason is null)
@@ -241,7 +255,7 @@ internal sealed class HandlerPool : IDisposable
         _changed.Set();
     }
 
-    /// <summary>Called when a handler has returned whose attempt has failed without it.</summary>
+    /// <summary>Called when a handler finally returns, after its attempt was already failed for exceeding the timeout.</summary>
     public void OnHungReturned()
     {
         lock (_gate)

@@ -5,7 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Takes one message at a time through its handler to its ack or nack. It reuses its loop, lease and buffer, so a message costs no memory.
+/// Takes one message at a time through its handler to its ack or nack. It reuses its async loop, lease and buffer, so a message causes no
+/// allocation.
 /// </summary>
 internal sealed class HandlerSlot
 {
@@ -16,8 +17,8 @@ internal sealed class HandlerSlot
     private volatile int _version;
     private bool _isGivenBack;
 
-    // These two fields are used only with a timeout. An atomic exchange of the phase decides the race between a handler that
-    // returns and the sweep that gives it up.
+    // These two fields are used only with a timeout. An atomic exchange of the phase decides the race between a handler that returns and
+    // the pool's periodic check, which abandons overdue handlers.
     private volatile Phase _phase;
     private long _startedAt;
 
@@ -35,7 +36,7 @@ internal sealed class HandlerSlot
         Hung,
     }
 
-    /// <summary>The lease of its message; null while it is free.</summary>
+    /// <summary>The lease of the slot's message; null while the slot is free.</summary>
     public Lease? Lease { get; set; }
 
     /// <summary>Changes when a handler returns.</summary>
@@ -61,17 +62,17 @@ internal sealed class HandlerSlot
         return lease;
     }
 
-    /// <summary>Returns the lease to code that can keep it, and so does not use it again.</summary>
+    /// <summary>Hands the lease to code that may keep it. The slot then does not reuse the lease or its buffer.</summary>
     public Lease Detach()
     {
         (_reusable, _buffer) = (null, []);
         return Lease!;
     }
 
-    /// <summary>Handles its message. Without one, the slot ends.</summary>
+    /// <summary>Starts to handle the slot's message. If the slot has no message, its loop ends.</summary>
     public void Start() => _started.Set();
 
-    /// <summary>Releases its message, which has no place among the running handlers.</summary>
+    /// <summary>Returns the slot's message to the queue without calling the handler.</summary>
     public void GiveBack()
     {
         _isGivenBack = true;
@@ -79,7 +80,10 @@ internal sealed class HandlerSlot
     }
 
     /// <summary>Interrupts a handler at its timeout. Must be called under the pool's lock.</summary>
-    /// <returns>Whether it has gone on through the grace too. The slot is then not used again, and needs <see cref="FailHungAsync"/>.</returns>
+    /// <returns>
+    /// Whether the handler has also outlasted the grace period. The slot is then not reused, and the caller must call
+    /// <see cref="FailHungAsync"/>.
+    /// </returns>
     public bool CheckTimeout(TimeSpan timeout, TimeSpan grace)
     {
         var phase = _phase;

@@ -11,7 +11,7 @@ internal readonly struct HandlerTelemetry
     private readonly Activity? _span;
     private readonly long _started;
 
-    /// <summary>The label of the queue; null if the duration has no listener.</summary>
+    /// <summary>The queue's name as a metric tag; null if the duration has no listener.</summary>
     private readonly string? _queue;
 
     public HandlerTelemetry(Lease lease)

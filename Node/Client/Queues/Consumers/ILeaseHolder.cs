@@ -6,6 +6,9 @@ internal interface ILeaseHolder
     /// <summary>Called under the renewer's lock, so it must run no code of users.</summary>
     void OnLost();
 
-    /// <summary>Called once if the lease is still held a visibility timeout after its loop has ended. It may be forgotten.</summary>
+    /// <summary>
+    /// Called once if the lease is still held one visibility timeout after the consumer's loop has ended. The application has probably
+    /// forgotten the lease.
+    /// </summary>
     void OnOutlived();
 }

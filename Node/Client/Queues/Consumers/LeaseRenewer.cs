@@ -6,15 +6,15 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Extends the leases of one consumer from one timer, each when a third of its time has passed at the latest. It refers to their holders
-/// weakly, so a lease that the program can no longer reach expires after the next garbage collection. A lease that could not be extended in
-/// its whole time counts as lost. Safe for concurrent use.
+/// Extends the leases of one consumer from one timer, each no later than after a third of its visibility timeout. It refers to their
+/// holders weakly, so a lease that the program can no longer reach expires after the next garbage collection. A lease that could not be
+/// extended in its whole time counts as lost. Safe for concurrent use.
 /// </summary>
 /// <param name="commands">Extends the leases.</param>
 /// <param name="queue">Their queue.</param>
 /// <param name="visibility">The duration of a lease from each extension on.</param>
 /// <param name="time">The clock.</param>
-/// <param name="held">Knows this renewer while it has leases; null outside tests.</param>
+/// <param name="held">The test registry in which this renewer is listed while it has leases; null outside tests.</param>
 internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeSpan visibility, TimeProvider time, HeldLeases? held = null)
 {
     private readonly Lock _gate = new();
@@ -28,13 +28,13 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     private CancellationTokenRegistration _closing;
     private bool _isCompleted;
 
-    /// <summary>When the loop has ended; null before, and after the holders were told.</summary>
+    /// <summary>When the consumer's loop ended; null before that, and again after the holders of remaining leases were notified.</summary>
     private long? _leftAt;
 
     /// <summary>Cancelled when no lease can be extended or acked any more. All of them are then lost.</summary>
     public CancellationToken Closed { get; init; }
 
-    /// <summary>Gets an exception of the timer. All leases are then lost.</summary>
+    /// <summary>Receives an exception that the timer's callback has thrown. All leases are then lost.</summary>
     public Action<Exception> Report { get; init; } = Guard.Report;
 
     /// <summary>Starts to extend a lease that has just been granted.</summary>
@@ -55,7 +55,10 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         }
     }
 
-    /// <summary>Cancels a source if the holder of a lease is collected. The program can have kept only its token.</summary>
+    /// <summary>
+    /// Registers a token source to cancel if the holder of a lease is garbage-collected. The application may have kept only the
+    /// cancellation token.
+    /// </summary>
     public void Watch(LeaseToken token, CancellationTokenSource lost)
     {
         lock (_gate)
@@ -67,7 +70,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         }
     }
 
-    /// <summary>Stops extending a lease, if it still does. Its holder hears of no loss after this.</summary>
+    /// <summary>Stops extending a lease, if it is still being extended. After this, its holder is not notified of a loss.</summary>
     public void Remove(LeaseToken token)
     {
         lock (_gate)
@@ -77,7 +80,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         }
     }
 
-    /// <summary>Says that the consumer leases no more, so that the timer ends with the last lease.</summary>
+    /// <summary>Records that the consumer will lease no more messages, so that the timer ends with the last lease.</summary>
     public void Complete()
     {
         lock (_gate)
@@ -87,8 +90,8 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         }
     }
 
-    /// <summary>Says that a loop has ended, and has left its leases to the program.</summary>
-    /// <returns>Whether there are any.</returns>
+    /// <summary>Records that the consumer's loop has ended, and that the application is responsible for the remaining leases.</summary>
+    /// <returns>Whether any leases remain.</returns>
     public bool Leave()
     {
         lock (_gate)
@@ -98,7 +101,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         }
     }
 
-    /// <summary>Extends each lease that was granted or extended at least so long ago.</summary>
+    /// <summary>Extends each lease that was granted or extended at least <paramref name="ageMin"/> ago.</summary>
     public Task RenewAsync(TimeSpan ageMin)
     {
         List<(LeaseToken Token, long Since)>? due = null;
@@ -122,7 +125,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
 
     private void Start()
     {
-        // The context of the caller could refer to a lease, and its trace would get the extensions.
+        // Do not capture the caller's execution context: it could keep a lease alive, and the extensions would appear in its trace.
         using var flow = ExecutionContext.SuppressFlow();
         var guard = new Guard(Fail);
         _timer = guard.CreateTimer(time, () => _ = OnTimerAsync(guard));
@@ -131,7 +134,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         _closing = Guard.Unowned.Register(LoseAll, Closed);
     }
 
-    /// <summary>Without the timer, no lease is extended. So their holders must not go on.</summary>
+    /// <summary>Reports a failure of the timer, and marks all leases as lost, because nothing will extend them.</summary>
     private void Fail(Exception failure)
     {
         Report(failure);
@@ -166,7 +169,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     }
 
     /// <summary>
-    /// Tells the holders of leases that are still held a visibility timeout after their loop has ended. The garbage collector may
+    /// Tells the holders of leases that are still held a visibility timeout after the consumer's loop has ended. The garbage collector may
     /// need hours to find a forgotten lease in its oldest generation.
     /// </summary>
     private void TellOutlived()
@@ -205,7 +208,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
 
     private async Task OnTimerAsync(Guard guard)
     {
-        // Younger leases than the one that is due go with it, so that rounds are few.
+        // Also extend leases that are not due yet, down to a sixth of the timeout in age, so that the timer fires less often.
         await RenewAsync(visibility / 6).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         guard.Run(ScheduleNext);
     }
@@ -264,7 +267,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         }
         catch (WetwareException failure) when (failure.Reason is FailureReason.Conflict or FailureReason.NotFound)
         {
-            // The lease is from another incarnation of the cluster, or its queue is gone.
+            // The lease is from before a restore or recovery of the cluster, or its queue is gone.
             return QueueStatus.LeaseLost;
         }
         catch (Exception failure) when (failure is WetwareException or ObjectDisposedException or OperationCanceledException)
@@ -276,6 +279,6 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
 
     /// <param name="Holder">Who has the lease.</param>
     /// <param name="Since">The timestamp of its grant or last extension.</param>
-    /// <param name="Lost">The source of its token; null if nobody has asked for that.</param>
+    /// <param name="Lost">The source of the lease's Lost token; null if nobody has asked for that token.</param>
     private readonly record struct Entry(WeakGCHandle<ILeaseHolder> Holder, long Since, CancellationTokenSource? Lost);
 }

@@ -10,14 +10,17 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
 {
     private readonly LeasedBatch _batch = new();
 
-    // Commands are immutable, so each is made once. They are for the queue with this number.
+    // Commands are immutable, so each is created once and cached. They are for the queue whose id is in _commandsFor.
     private readonly Dictionary<(int Count, LeaseSharing Sharing), QueueCommand> _commands = [];
     private QueueId _commandsFor;
 
-    /// <summary>The queue in the incarnation that has granted the last leases.</summary>
+    /// <summary>
+    /// The queue binding that granted the most recent leases. It is valid for one incarnation of the cluster; a restore or recovery starts
+    /// a new one.
+    /// </summary>
     public QueueBinding Binding { get; private set; } = null!;
 
-    /// <summary>Extends the last leases.</summary>
+    /// <summary>Extends the leases of the current binding.</summary>
     public LeaseRenewer Renewer { get; private set; } = null!;
 
     /// <summary>What <see cref="FillAsync"/> has leased.</summary>
@@ -30,7 +33,9 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
         Renewer?.Complete();
     }
 
-    /// <summary>Ends a loop. Releases the leases that it has not handed out, and leaves the others to the program.</summary>
+    /// <summary>
+    /// Called when the consumer's loop ends. Releases the prefetched leases, and leaves those that were already yielded to the application.
+    /// </summary>
     public async Task EndLoopAsync()
     {
         await Waiting.ReleaseAsync().ConfigureAwait(false);

@@ -19,7 +19,7 @@ internal sealed class LeasedBatch
     public bool NeedsIdleConsumer { get; private set; }
 
     /// <summary>Reads the reply to a command that has succeeded, and owns the command from now on.</summary>
-    /// <returns>False if the bytes of a message are left out.</returns>
+    /// <returns>False if the reply omits the payload of a message, which must then be fetched separately.</returns>
     public bool Read(PooledCommand command)
     {
         Invariant.Check(_command is null && command.Status == QueueStatus.Ok);
@@ -43,7 +43,7 @@ internal sealed class LeasedBatch
         Damaged = reply.Damaged;
     }
 
-    /// <summary>Gives the memory back.</summary>
+    /// <summary>Forgets the messages, and returns the command with their bytes to its pool.</summary>
     public void Clear()
     {
         Messages.Clear();

@@ -3,8 +3,11 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Client;
 
-/// <summary>The leases that a loop has not handed out. They go back to their queue if it takes none for a while. Safe for concurrent use.</summary>
-/// <param name="patience">That while.</param>
+/// <summary>
+/// The leases that a consumer has prefetched but not yet yielded. They go back to their queue if the consumer takes none for a while. Safe
+/// for concurrent use.
+/// </summary>
+/// <param name="patience">How long the consumer may take none.</param>
 internal sealed class PrefetchedLeases(TimeSpan patience) : IDisposable
 {
     private readonly Lock _gate = new();
@@ -31,7 +34,7 @@ internal sealed class PrefetchedLeases(TimeSpan patience) : IDisposable
             _usedAt = TimeProvider.System.GetTimestamp();
             if (_timer is null)
             {
-                // The context of the caller could refer to a lease.
+                // Do not capture the caller's execution context, which could keep a lease alive.
                 using var flow = ExecutionContext.SuppressFlow();
                 _timer = Guard.Unowned.CreateTimer(TimeProvider.System, OnTimer);
                 _timer.Change(patience, Timeout.InfiniteTimeSpan);
@@ -57,7 +60,7 @@ internal sealed class PrefetchedLeases(TimeSpan patience) : IDisposable
         }
     }
 
-    /// <summary>Gives all of them back, without counting an attempt.</summary>
+    /// <summary>Returns all prefetched messages to their queue, without counting an attempt.</summary>
     public Task ReleaseAsync()
     {
         Lease[] all;

@@ -60,8 +60,8 @@ public readonly struct QueueMessage
     public int Priority => Current.Priority;
 
     /// <summary>
-    /// The lease, to ack it in a transaction or to nack it with a delay of your own. If the handler does not end it, the consumer does when
-    /// the handler returns. Its memory is not reused.
+    /// The lease, to ack it in a transaction or to nack it with a delay of your own. If the handler does not ack or nack the lease, the
+    /// consumer does so when the handler returns. After this property was read, the message's memory is not reused.
     /// </summary>
     public Lease Lease => _constructed ?? Slot.Detach();
 

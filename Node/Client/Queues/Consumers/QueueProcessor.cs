@@ -5,7 +5,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Leases messages for a <see cref="HandlerPool"/> as it has room, through outages, until the consumer stops.</summary>
+/// <summary>
+/// Leases messages for a <see cref="HandlerPool"/> whenever the pool has capacity, and retries through outages, until the consumer stops.
+/// </summary>
 internal static class QueueProcessor
 {
     /// <summary>
@@ -15,10 +17,15 @@ internal static class QueueProcessor
     /// </summary>
     private const int EarlyWaitsMax = 16;
 
-    /// <summary>How long a lease command can go on after the stop. A cancelled one would leave its messages leased.</summary>
+    /// <summary>
+    /// How long a lease command can go on after the consumer was told to stop. A cancelled command would leave its messages leased.
+    /// </summary>
     private static readonly TimeSpan s_lastLeaseMax = TimeSpan.FromSeconds(2);
 
-    /// <summary>How often a busy consumer looks whether another one has taken the message that is leased alone.</summary>
+    /// <summary>
+    /// How often a busy consumer checks whether another consumer has taken the next message, when that message can only be leased by an
+    /// idle consumer.
+    /// </summary>
     private static readonly TimeSpan s_blockedPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_outagePause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_outagePauseMax = TimeSpan.FromSeconds(5);
@@ -51,7 +58,7 @@ internal static class QueueProcessor
         return RunAsync(new(handler, options with { Prefetch = 0 }, owner, stop), pool => FeedAsync(queue, pool, count));
     }
 
-    /// <summary>Whether a consumer should wait for the end of a failure, however long that takes.</summary>
+    /// <summary>Whether a failure counts as an outage, which a consumer waits out however long it takes.</summary>
     public static bool IsOutage(WetwareException failure) =>
         failure.IsTransient || failure.Reason is FailureReason.OutcomeUnknown or FailureReason.Storage;
 
@@ -103,7 +110,7 @@ internal static class QueueProcessor
         using var late = new CancellationTokenSource();
         using var stopping = pool.Guard.Register(() => late.CancelAfter(s_lastLeaseMax), pool.Stopping);
 
-        // For how long no lease has ended, while the next message needs an idle consumer.
+        // How long the next message has needed an idle consumer without any lease of this consumer ending.
         var blocked = TimeSpan.Zero;
         var earlyWaits = 0;
         while (!pool.IsStopping)
@@ -175,7 +182,7 @@ internal static class QueueProcessor
             await pool.ChangedAsync().ConfigureAwait(false);
         }
 
-        // A consumer without a share never asks for messages.
+        // Count as started at once: a consumer that is assigned no partitions never asks for messages.
         pool.HasLeased = true;
         await foreach (var lease in queue.ConsumeAsync(options, pool.Stopping).ConfigureAwait(false))
         {
@@ -194,7 +201,7 @@ internal static class QueueProcessor
             {
                 if (pool.IsStalled)
                 {
-                    // The other consumers take its partitions until a handler returns.
+                    // All handlers are stalled. Leave, so that the other consumers take these partitions until a handler returns.
                     return;
                 }
 

@@ -6,10 +6,10 @@ namespace Wetware.Client;
 /// <summary>Finds dead-letter settings under which no message can move.</summary>
 internal static class DeadLetterCheck
 {
-    /// <summary>Why dead letters cannot move from a queue, or to it.</summary>
+    /// <summary>Returns a warning for each reason why dead letters cannot move from a queue, or to it.</summary>
     public static async Task<IReadOnlyList<string>> RunAsync(PinnedCommands commands, MessageQueue first, CancellationToken stop)
     {
-        // Only the group of the queue is asked, so that another one without a quorum does not matter.
+        // Only the queue's own placement group (shard) is asked, so that another group without a quorum does not fail the check.
         var all = (await commands.QueryAsync(QueueQuery.Queues.In(first.Group), stop).ConfigureAwait(false)).Queues;
         return
         [
@@ -35,7 +35,7 @@ internal static class DeadLetterCheck
         }
         catch (WetwareException)
         {
-            // The queue exists, so its creation must not fail.
+            // The queue has been created, so a failure of this check must not fail the call.
             return null;
         }
     }

@@ -5,9 +5,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The dead letters of a queue: those that have stayed in it, and those that have moved from it to its dead-letter queue. Each is named by
-/// its offset in this queue. A queue without a limit on attempts also counts the dead letters that it has received. Safe for concurrent
-/// use.
+/// The dead letters of a queue: messages that have used all their attempts, whether they have stayed in the queue or moved to its
+/// dead-letter queue. Each is identified by its offset in this queue. If this queue has no limit on attempts, the dead letters that it has
+/// received from other queues are included. Safe for concurrent use.
 /// </summary>
 public sealed class DeadLetterClient
 {
@@ -46,7 +46,9 @@ public sealed class DeadLetterClient
     /// <summary>Like <see cref="RetryAllAsync(CancellationToken)"/>, for some dead letters.</summary>
     /// <param name="offsets">Their offsets, as <see cref="ListAsync"/> returns them.</param>
     /// <param name="cancellationToken">Stops waiting. Some may have been retried.</param>
-    /// <exception cref="WetwareException">An offset names no dead letter, and none was retried; or as for all.</exception>
+    /// <exception cref="WetwareException">
+    /// An offset names no dead letter, and then none is retried. The failures of retrying all dead letters apply too.
+    /// </exception>
     public async Task<RetryResult> RetryAsync(IEnumerable<ulong> offsets, CancellationToken cancellationToken = default)
     {
         var (binding, pages) = await FindAsync(offsets, cancellationToken).ConfigureAwait(false);
@@ -83,7 +85,7 @@ public sealed class DeadLetterClient
         return count;
     }
 
-    /// <summary>Retries all, and tells the number so far after each page.</summary>
+    /// <summary>Retries all dead letters, and reports the number retried so far after each page.</summary>
     internal async Task<RetryResult> RetryAllAsync(Action<long>? progress, CancellationToken cancellationToken)
     {
         var search = await DeadLetterSearch.BeginAsync(_queue, cancellationToken).ConfigureAwait(false);

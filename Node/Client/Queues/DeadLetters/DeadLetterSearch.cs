@@ -5,8 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Finds the dead letters of a queue, in it and in its dead-letter queue. It ends with the messages that these had at its start, so it does
-/// not meet a retried one again.
+/// Finds the dead letters of a queue, in the queue itself and in its dead-letter queue. The search covers only the messages that existed at
+/// its start, so it does not find a retried message again.
 /// </summary>
 internal sealed class DeadLetterSearch
 {

@@ -21,7 +21,10 @@ internal sealed class Redrive(QueueBinding binding)
         }
     }
 
-    /// <summary>The command that retries letters from one source. If that queue is gone, it counts them and returns null.</summary>
+    /// <summary>
+    /// Returns the command that retries dead letters from one source queue. If that queue is gone, it counts them as without a source, and
+    /// returns null.
+    /// </summary>
     public async Task<QueueCommand?> PlanAsync(FoundLetter[] letters, CancellationToken stop)
     {
         var offsets = Array.ConvertAll(letters, static letter => letter.Offset);

@@ -10,7 +10,7 @@ namespace Wetware.Client;
 
 /// <summary>Reads and writes single keys with pooled memory. If the cluster is restored meanwhile, the call starts again.</summary>
 /// <param name="commands">The commands of the session.</param>
-/// <param name="group">The placement group of the keys.</param>
+/// <param name="group">The placement group (shard) of the keys.</param>
 /// <param name="isStale">Whether one replica answers reads without a quorum.</param>
 internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool isStale)
 {
@@ -63,7 +63,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             }
             catch (IncarnationException) when (pinned.Session.HasEnded)
             {
-                // The cluster was restored or recovered, and the command had no effect. Try it in the new incarnation.
+                // The cluster was restored or recovered, and the command had no effect. Send it again.
                 continue;
             }
 
@@ -93,7 +93,8 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             value,
             static (value, found) =>
             {
-                // Treat an expired key as missing: this overload cannot tell its caller that only a grace period keeps the key.
+                // Treat an expired key as missing, even if the grace period after a long stop of the cluster still keeps it: this overload
+                // cannot report that state.
                 var valid = found is { IsOverdue: false } key ? key : default;
                 value.Write(valid.Value.Span);
                 return valid.Revision;
@@ -111,7 +112,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
         return bytes;
     }
 
-    /// <summary>The key in an answer, whose value stays there; null if there is none.</summary>
+    /// <summary>Decodes the key in an answer, without copying its value; null if there is none.</summary>
     private static KeyValue? Decode(ReadOnlyMemory<byte> answer)
     {
         using var message = new ScratchReader(answer);
@@ -148,7 +149,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             }
             catch (WetwareException failure) when (pinned.Session.HasEnded && IncarnationException.HasCaused(failure))
             {
-                // The cluster was restored or recovered. Read the same key in the new incarnation.
+                // The cluster was restored or recovered. Read the key again.
                 continue;
             }
 

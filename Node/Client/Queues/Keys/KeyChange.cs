@@ -5,8 +5,9 @@ namespace Wetware.Client;
 /// <param name="Key">The key; empty for a reset.</param>
 /// <param name="Value">The new value; empty if there is none.</param>
 /// <param name="Revision">
-/// The revision of the change. The changes of a transaction or a batch share one, so a watch from the next revision can miss some. To
-/// continue later, watch from this one, and skip the changes of it that you have handled. Keys in a listing are no place to continue from.
+/// The revision of the change. All changes of a transaction or a batch share one revision, so a watch from the next revision can miss some.
+/// To continue later, watch from this revision, and skip its changes that you have already handled. Do not continue from the revision of a
+/// key in the listing after a reset.
 /// </param>
 public sealed record KeyChange(KeyChangeKind Kind, string Key, ReadOnlyMemory<byte> Value, ulong Revision)
 {

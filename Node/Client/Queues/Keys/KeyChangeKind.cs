@@ -6,11 +6,12 @@ public enum KeyChangeKind
     /// <summary>The key has a new value.</summary>
     Put,
 
-    /// <summary>The key was deleted, or its time was over.</summary>
+    /// <summary>The key was deleted, or its time to live has expired.</summary>
     Deleted,
 
     /// <summary>
-    /// Changes may be missing before this one, because the watcher was away for too long. Forget all keys: those that exist follow.
+    /// Changes may be missing before this one, because the watcher was away for too long. Discard all keys that you know; a listing of the
+    /// existing keys follows.
     /// </summary>
     Reset,
 

@@ -14,7 +14,7 @@ namespace Wetware.Client;
 /// </summary>
 public sealed class KeyClient : IKeyClient
 {
-    /// <summary>How long a node waits for a change before its quorum is checked.</summary>
+    /// <summary>How long a watch waits at a node for a change, before it checks that the node still has a quorum.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
@@ -26,7 +26,7 @@ public sealed class KeyClient : IKeyClient
         (_commands, _group, _isStale) = (commands, group, isStale);
 
     /// <summary>
-    /// The same keys, read from one replica without a quorum. Values can be old by any time, even older than those of an earlier read.
+    /// The same keys, read from one replica without a quorum. Values can be arbitrarily old, even older than those of an earlier read.
     /// </summary>
     public KeyClient Stale => new(_commands, _group, isStale: true);
 
@@ -42,7 +42,9 @@ public sealed class KeyClient : IKeyClient
 
     private KeyCalls Calls => new(_commands, _group, _isStale);
 
-    /// <summary>The keys of a placement group. Each group has its own keys and revisions. The default is the first group.</summary>
+    /// <summary>
+    /// Returns a client for the keys of a placement group (a shard). Each group has its own keys and revisions. The default is group 1.
+    /// </summary>
     public KeyClient In(GroupId group) => new(_commands, group, _isStale);
 
     /// <summary>Returns a key with its value; null if it does not exist.</summary>
@@ -56,7 +58,9 @@ public sealed class KeyClient : IKeyClient
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
     /// <param name="value">Receives the value, on any thread, before the task ends.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The revision of its last change; 0 if the key does not exist, or has expired during a long stop.</returns>
+    /// <returns>
+    /// The revision of its last change; 0 if the key does not exist, or has expired while the cluster was stopped for a long time.
+    /// </returns>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     [OverloadResolutionPriority(-1)]
     public ValueTask<ulong> GetAsync(string key, IBufferWriter<byte> value, CancellationToken cancellationToken = default)
@@ -136,9 +140,9 @@ public sealed class KeyClient : IKeyClient
     }
 
     /// <summary>
-    /// The changes of keys with a prefix, in their order, without gaps. It continues when its node is lost. If it is away for too long,
-    /// or the cluster is restored, it yields a <see cref="KeyChangeKind.Reset"/> and then all existing keys. It waits through an outage
-    /// of any length, and reports it to the logger of the node or client, or else to standard error.
+    /// The changes of keys with a prefix, in their order, without gaps. The watch continues when its node is lost. If it falls too far
+    /// behind, or the cluster is restored, it yields a <see cref="KeyChangeKind.Reset"/> and then all existing keys. It waits through an
+    /// outage of any length, and reports it to the logger of the node or client, or else to standard error.
     /// </summary>
     /// <param name="prefix">The start of the keys; empty for all.</param>
     /// <param name="from">The first revision. By default, it starts with a reset and all existing keys.</param>
@@ -149,7 +153,8 @@ public sealed class KeyClient : IKeyClient
 
     /// <summary>
     /// Like <see cref="WatchAsync"/>, and yields a <see cref="KeyChangeKind.Listed"/> after the existing keys of each reset, also if there
-    /// are none. A cache is complete from then on. A watch from a revision has no listing, unless it is reset.
+    /// are none. A cache that is filled from the watch is complete from then on. A watch from a revision has no listing, unless it is
+    /// reset.
     /// </summary>
     /// <inheritdoc cref="WatchAsync"/>
     public async IAsyncEnumerable<KeyChange> ListAndWatchAsync(
@@ -183,10 +188,14 @@ public sealed class KeyClient : IKeyClient
         }
     }
 
-    /// <summary>Returns a key for a caller who cannot see its deadline; null also if only a grace period keeps it.</summary>
+    /// <summary>
+    /// Returns a key, or null if it has expired, for a caller that cannot check the deadline itself. A key that only the grace period after
+    /// a long stop keeps counts as expired.
+    /// </summary>
     /// <remarks>
     /// The cluster's clock advances only with commands, so a read just after a restart sees the time of the stop. If this host's clock says
-    /// that a key has expired, a command without effect lets the cluster decide. Only for a caller that cannot write does the host decide.
+    /// that a key has expired, a command without effect lets the cluster decide. This host's clock decides only if the caller cannot write,
+    /// or uses stale reads.
     /// </remarks>
     internal async Task<KeyEntry?> GetUnexpiredAsync(string key, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -212,7 +221,7 @@ public sealed class KeyClient : IKeyClient
         }
     }
 
-    /// <summary>Watches until the incarnation ends.</summary>
+    /// <summary>Watches until the cluster is restored or recovered, which starts a new incarnation.</summary>
     private async IAsyncEnumerable<KeyChange> WatchInAsync(
         PinnedCommands commands,
         string prefix,
@@ -236,7 +245,7 @@ public sealed class KeyClient : IKeyClient
                 yield return new KeyChange(KeyChangeKind.Reset, "", default, 0);
                 await foreach (var page in PagesAsync(commands, prefix, outages, cancellationToken).ConfigureAwait(false))
                 {
-                    // Keys that change while they are listed are changes after the first page.
+                    // Watch from the revision after the first page, so that keys that change during the listing are reported as changes.
                     from = from == 0 ? page.Revision + 1 : from;
                     foreach (var key in page.Keys)
                     {

@@ -17,7 +17,7 @@ internal static class KeyNames
         return bytes;
     }
 
-    /// <summary>Encodes a key into a buffer that the caller returns.</summary>
+    /// <summary>Encodes a key into a pooled buffer, which the caller must return.</summary>
     /// <exception cref="WetwareException">The key is too long.</exception>
     public static PooledBuffer EncodePooled(string key)
     {

@@ -12,8 +12,9 @@ public readonly record struct PutOptions
     public TimeSpan TimeToLive { get; init; }
 
     /// <summary>
-    /// A unique text of 1 to 255 characters; null for none. For an hour, a repeat with it from any process has no effect, and gets the first
-    /// result. Another request with it fails as a conflict. Needs cluster level 5.
+    /// An idempotency key: a unique text of 1 to 255 characters; null for none. For an hour, a repeat of the request with this key, from
+    /// any process, has no effect and gets the first result. A different request with the same key fails as a conflict. Needs cluster level
+    /// 5 (the version of the replicated behaviour).
     /// </summary>
     public string? IdempotencyKey { get; init; }
 }

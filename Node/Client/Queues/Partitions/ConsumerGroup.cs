@@ -4,8 +4,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Client;
 
 /// <summary>
-/// One consumer's membership among those of a partitioned queue. Each has a key that expires unless it is renewed, and watches the keys of
-/// all. For a moment, consumers can disagree about the members. That is harmless, because a message has one lease at a time.
+/// One consumer's membership in the set of consumers of a partitioned queue. Each consumer has a key that expires unless it is renewed, and
+/// watches the keys of all consumers. For a moment, consumers can disagree about the members. That is harmless, because a message has one
+/// lease at a time.
 /// </summary>
 internal sealed class ConsumerGroup : IAsyncDisposable
 {
@@ -23,7 +24,9 @@ internal sealed class ConsumerGroup : IAsyncDisposable
     private readonly Task _work;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Whether the cluster had no room for the key. Consumers make room, so one without a key then takes all partitions.</summary>
+    /// <summary>
+    /// Whether the cluster was too full to store this consumer's key. Consuming frees space, so the consumer then takes all partitions.
+    /// </summary>
     private bool _isRefused;
 
     /// <summary>Joins the consumers of a queue.</summary>
@@ -36,7 +39,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
 
     /// <summary>Reads the members.</summary>
     /// <returns>
-    /// The place of this consumer among them, or -1; their number; and a task that ends with their next change, or fails with the reason
+    /// The index of this consumer among them, or -1; their number; and a task that ends with their next change, or fails with the reason
     /// why the membership has ended.
     /// </returns>
     public (int Place, int Count, Task Changed) Read()
@@ -108,7 +111,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
         }
     }
 
-    /// <summary>Must be called under the lock.</summary>
+    /// <summary>Wakes those who wait for a change of the members. Must be called under the lock.</summary>
     private void Signal()
     {
         if (_changed.TrySetResult())
@@ -130,7 +133,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
             }
             catch (WetwareException failure) when (failure.IsTransient)
             {
-                // The renewal reports it if there is no quorum for long.
+                // Just retry. If there is no quorum for a long time, the renewal of the key reports that.
                 await retry.DelayAsync(_stop.Token).ConfigureAwait(false);
             }
         }
@@ -151,7 +154,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
                 _ = change.Kind == KeyChangeKind.Put ? _members.Add(change.Key) : _members.Remove(change.Key);
             }
 
-            // Without its key, this consumer has no partitions. It must not wait for its next renewal.
+            // This consumer's key is gone, and without it the consumer has no partitions. Write the key again now, not at the next renewal.
             if (change.Kind != KeyChangeKind.Put && change.Key == _own && _expired.CurrentCount == 0)
             {
                 _expired.Release();

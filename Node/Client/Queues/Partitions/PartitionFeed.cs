@@ -6,7 +6,9 @@ namespace Wetware.Client;
 /// <summary>The leases of one consumer from one partition. A partition without a quorum must not hold up the others.</summary>
 internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions options, CancellationToken stop) : IAsyncDisposable
 {
-    /// <summary>How long other partitions wait for a lease. Then it continues in the background.</summary>
+    /// <summary>
+    /// How long the other partitions wait for this partition's lease command. After that, the command continues in the background.
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _rest = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -16,11 +18,11 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
     /// <summary>Completes when the partition should get a turn.</summary>
     public Task Due { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Why its group has not answered for long; null if it does.</summary>
+    /// <summary>Why the partition's Raft group has not answered for a long time; null if it answers.</summary>
     public WetwareException? Outage { get; private set; }
 
     /// <summary>Leases the messages that are ready.</summary>
-    /// <returns>The leases; null if there are none yet. Those that the caller does not take out are given back in the end.</returns>
+    /// <returns>The leases; null if there are none yet. Leases that the caller does not take are returned to the queue later.</returns>
     public async Task<PrefetchedLeases?> NextBatchAsync()
     {
         try

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Wetware.Client;
 
-/// <summary>The names of the partitions of a queue. Each says how many there are, so the cluster stores nothing else about them.</summary>
+/// <summary>
+/// The names of the partitions of a queue. Each name, such as "jobs#1of4", includes the number of partitions, so the cluster stores nothing
+/// else about them.
+/// </summary>
 internal static class PartitionNames
 {
     public static string[] Of(string queue, int count) => [.. Enumerable.Range(1, count).Select(number => Of(queue, number, count))];

@@ -35,7 +35,9 @@ public sealed class PartitionedQueue : IMessageQueue
     /// <summary>The partitions. Their number never changes.</summary>
     public IReadOnlyList<MessageQueue> Partitions { get; }
 
-    /// <summary>Chooses the partition for a message: by its group, key or idempotency key, or else in turn. Use it for transactions.</summary>
+    /// <summary>
+    /// Chooses the partition for a message: by its group, key or idempotency key, or else round-robin. Use it for transactions.
+    /// </summary>
     public MessageQueue Choose(PublishOptions options = default)
     {
         var key = options.Group is { } group ? Encoding.UTF8.GetBytes(group) : options.Key?.ToArray();
@@ -72,8 +74,8 @@ public sealed class PartitionedQueue : IMessageQueue
 
     /// <summary>
     /// Leases the messages of this consumer's share of the partitions, until the token is cancelled. The shares change when a consumer
-    /// starts or stops, or was silent for <see cref="ConsumeOptions.Visibility"/>. Leases stay valid when their partition moves.
-    /// Partitions without a quorum are tried again, as long as another one of the share has one.
+    /// starts or stops, or was silent for <see cref="ConsumeOptions.Visibility"/>. Leases stay valid when their partition moves. A
+    /// partition without a quorum is retried, as long as another partition of this consumer has a quorum.
     /// </summary>
     /// <inheritdoc cref="MessageQueue.ConsumeAsync"/>
     public IAsyncEnumerable<Lease> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default) =>

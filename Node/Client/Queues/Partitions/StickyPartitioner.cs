@@ -3,15 +3,15 @@ using System.Security.Cryptography;
 namespace Wetware.Client;
 
 /// <summary>
-/// Chooses partitions round-robin. Only messages for one placement group can share a command. So while messages come fast, several in a row
-/// go to one partition, as with Kafka's sticky partitioner. Each partition gets equally many in a round. Safe for concurrent use.
+/// Chooses partitions round-robin. Only messages for one placement group (shard) can share a command. So while messages come fast, several
+/// in a row go to one partition, as with Kafka's sticky partitioner. Each partition gets equally many in a round. Safe for concurrent use.
 /// </summary>
 /// <param name="count">The number of partitions.</param>
-/// <param name="isSpread">Whether they are in several groups. Otherwise, each message goes to the next partition.</param>
+/// <param name="isSpread">Whether the partitions are in several groups. Otherwise, each message goes to the next partition.</param>
 /// <param name="time">The clock.</param>
 internal sealed class StickyPartitioner(int count, Func<bool> isSpread, TimeProvider time)
 {
-    /// <summary>Messages in a row for one partition: a few full commands.</summary>
+    /// <summary>The most consecutive messages for one partition. They fill a few commands.</summary>
     private const int RunMax = 1_024;
 
     /// <summary>How long a round takes at most at a steady rate, so that no consumer waits long for its turn.</summary>
