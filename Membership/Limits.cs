@@ -3,11 +3,14 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Membership;
 
-/// <summary>The limits of this project, each with its unit, its reason, and what happens when it is reached.</summary>
+/// <summary>
+/// The limits of this project, each with its unit, its reason, and what happens when it is reached. A frame is a gossip packet, a heartbeat
+/// is a member's signed record of itself, and a view is a node's list of live members.
+/// </summary>
 public static class Limits
 {
     /// <summary>
-    /// The longest sealed heartbeat, in bytes. A profile with every label and address needs less than 7,000. Longer ones are dropped.
+    /// The longest signed heartbeat, in bytes. A profile with every label and address needs less than 7,000. Longer ones are dropped.
     /// </summary>
     public const int HeartbeatBytesMax = 8 * 1024;
 
@@ -74,7 +77,7 @@ public static class Limits
 
     /// <summary>
     /// How many frames from unknown peers a node opens per second. Each costs a signature check and a key agreement, a third of a
-    /// millisecond. The others are dropped.
+    /// millisecond. Further frames are dropped.
     /// </summary>
     public const int StrangersPerSecondMax = 200;
 
@@ -89,14 +92,15 @@ public static class Limits
     /// </summary>
     public const int ChangesMax = 16 * 1024;
 
-    /// <summary>The longest boot datagram, in bytes, as Wetware defines it. Longer ones are dropped.</summary>
+    /// <summary>The longest peer discovery datagram, in bytes, as Wetware defines it. Longer ones are dropped.</summary>
     public const int BootDatagramBytesMax = 2 * 1024;
 
     /// <summary>The most namespaces that one node advertises. A handful is usual, so more is an error.</summary>
     public const int NamespacesMax = 256;
 
     /// <summary>
-    /// The longest record in an exchange of samples, in bytes, as Wetware defines it. Longer ones are left out of samples.
+    /// The longest record in a peer exchange, in which two nodes swap samples of the peers that they know, in bytes, as Wetware defines it.
+    /// Longer ones are left out of samples.
     /// </summary>
     public const int PexRecordBytesMax = 2 * 1024;
 
@@ -104,13 +108,14 @@ public static class Limits
     public const int PexSamplesMax = 128;
 
     /// <summary>
-    /// The longest file of a sample, in bytes: the largest view of the longest records. A longer file is ignored, with a warning.
+    /// The longest file of remembered peers, in bytes: enough for the largest sample with the longest records. A longer file is ignored,
+    /// with a warning.
     /// </summary>
     public const int PexFileBytesMax = 1024 * 1024;
 
     /// <summary>
-    /// How many frames per second a node accepts from one peer. A correct peer sends a few, and one for each message of a topic. The others
-    /// are dropped, and lower the peer's score.
+    /// How many frames per second a node accepts from one peer. A correct peer sends a few, and one for each message of a topic. Further
+    /// frames are dropped, and lower the peer's score.
     /// </summary>
     public const int PeerFramesPerSecondMax = 1_000;
 
@@ -124,7 +129,8 @@ public static class Limits
     public const int SecurityAssociationsMax = 1 << 16;
 
     /// <summary>
-    /// The score of a peer starts at zero and falls with each offence. Below this value, the peer receives digests instead of records.
+    /// The score of a peer starts at zero and falls with each offence. Below this value, the peer is sent only the ids of new records, and
+    /// must request their content.
     /// </summary>
     public const double StandingLazy = -20;
 

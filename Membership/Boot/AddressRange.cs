@@ -10,7 +10,8 @@ namespace Wetware.Membership.Boot;
 public sealed class AddressRange
 {
     /// <summary>
-    /// The largest number of host bits in a network that can be crawled: sixteen million addresses, which takes a day at 200 per second.
+    /// The largest number of host bits in a network whose addresses can all be asked for a peer (a crawl): sixteen million addresses, which
+    /// takes a day at 200 per second.
     /// </summary>
     public const int HostBitsMax = 24;
 

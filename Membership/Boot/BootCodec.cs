@@ -8,10 +8,14 @@ using Wetware.Membership.Boot.Generated;
 
 namespace Wetware.Membership.Boot;
 
-/// <summary>Converts boot packets to sealed datagrams and back, in Wetware's exact format.</summary>
+/// <summary>
+/// Converts boot packets, with which nodes discover each other, to signed ("sealed") datagrams and back, in Wetware's exact format.
+/// </summary>
 public sealed class BootCodec : IDisposable
 {
-    /// <summary>The signature domain of boot packets.</summary>
+    /// <summary>
+    /// The signature domain of boot packets: a text that is signed with them, so that their signatures are valid for nothing else.
+    /// </summary>
     public const string Domain = "casm-boot-record";
 
     private static readonly ReaderLimits s_limits = new()
@@ -26,7 +30,7 @@ public sealed class BootCodec : IDisposable
 
     private static ReadOnlySpan<byte> PayloadType => [0x1f, 0x00];
 
-    /// <summary>Seals a packet.</summary>
+    /// <summary>Encodes and signs a packet.</summary>
     /// <exception cref="MembershipException">The packet does not fit in a datagram.</exception>
     public byte[] Seal(PeerKey key, BootPacket packet)
     {
@@ -51,7 +55,9 @@ public sealed class BootCodec : IDisposable
         && Envelope.TrySplit(Envelope.Detach(datagram, out _), out _, out var type, out _, out _)
         && type.SequenceEqual(PayloadType);
 
-    /// <summary>Opens a datagram. Returns false and the reason unless it is a boot packet, signed by the peer that it names.</summary>
+    /// <summary>
+    /// Verifies and decodes a datagram. Returns false and the reason unless it is a boot packet, signed by the peer that it names.
+    /// </summary>
     public bool TryOpen(ReadOnlySpan<byte> datagram, [NotNullWhen(true)] out BootPacket? packet, out BootFault fault)
     {
         packet = null;

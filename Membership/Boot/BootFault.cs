@@ -1,6 +1,6 @@
 namespace Wetware.Membership.Boot;
 
-/// <summary>Why a boot packet was rejected.</summary>
+/// <summary>Why a boot packet (a peer discovery datagram) was rejected.</summary>
 public enum BootFault
 {
     /// <summary>The packet is valid.</summary>
@@ -9,9 +9,9 @@ public enum BootFault
     /// <summary>It is longer than allowed.</summary>
     Oversized,
 
-    /// <summary>The bytes are not a sealed boot packet.</summary>
+    /// <summary>The bytes are not a signed boot packet.</summary>
     Malformed,
 
-    /// <summary>The signature is invalid, or another peer than the one it names signed it.</summary>
+    /// <summary>The signature is invalid, or the signer is not the peer that the packet names.</summary>
     Forged,
 }

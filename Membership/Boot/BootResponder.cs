@@ -6,8 +6,9 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Membership.Boot;
 
 /// <summary>
-/// Answers boot packets for one node, without I/O. It ignores and counts its own packets, forged ones and those of other namespaces. An
-/// advertisement expires after its TTL. The rate of answers is limited, and a sealed answer is reused until the addresses change.
+/// Answers boot packets (peer discovery datagrams) for one node, without I/O. It ignores and counts its own packets, forged ones and those
+/// of other namespaces (cluster names). It answers for a namespace only while that is advertised, until a TTL ends. The rate of answers is
+/// limited, and a signed answer is reused until the addresses change.
 /// </summary>
 public sealed class BootResponder : IDisposable
 {
@@ -25,7 +26,7 @@ public sealed class BootResponder : IDisposable
     private IReadOnlyList<Multiaddr> _addresses = [];
     private TokenBucket _limit;
 
-    /// <summary>The certificate in the sealed answers.</summary>
+    /// <summary>The certificate in the cached, signed answers.</summary>
     private ReadOnlyMemory<byte> _certificate;
 
     /// <summary>Creates a responder without advertisements.</summary>
@@ -46,14 +47,15 @@ public sealed class BootResponder : IDisposable
     public long Refused { get; private set; }
 
     /// <summary>
-    /// Valid packets that were ignored: from this node, for a namespace that it does not advertise, or from too far away.
+    /// Valid packets that were ignored: from this node, for a namespace that it does not advertise, or multicast surveys that do not ask
+    /// this node.
     /// </summary>
     public long Ignored { get; private set; }
 
     /// <summary>Answers that were not sent because of the rate limit.</summary>
     public long Throttled { get; private set; }
 
-    /// <summary>Sets the addresses of this node. Discards the sealed answers.</summary>
+    /// <summary>Sets the addresses of this node. Discards the cached answers, which contain the old addresses.</summary>
     public void SetAddresses(IReadOnlyList<Multiaddr> addresses)
     {
         _addresses = addresses;

@@ -1,9 +1,12 @@
 namespace Wetware.Membership.Boot;
 
-/// <summary>A search for peers, without I/O. It returns the questions to send and their times, until a peer is found.</summary>
+/// <summary>
+/// A search for peers, without I/O. It returns the discovery datagrams ("questions") to send when they are due, until a peer is found. A
+/// crawl asks each address of a network, and a survey asks a multicast group.
+/// </summary>
 public abstract class BootSearch
 {
-    /// <summary>How long one pass over all peers in reach takes, in milliseconds.</summary>
+    /// <summary>How long it takes to ask all peers of the target once, in milliseconds.</summary>
     public abstract ulong PassMs { get; }
 
     /// <summary>Whether a crawl has asked each of its addresses once.</summary>

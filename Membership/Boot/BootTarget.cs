@@ -13,7 +13,7 @@ namespace Wetware.Membership.Boot;
 /// /ip4/228.8.8.8/udp/8822/multicast/lo/survey   the same, the nearest peers first
 /// /ip4/10.0.1.0/udp/8822/cidr/24                crawl of a network
 /// /ip4/10.0.1.7/udp/8822                        one request to one port
-/// lan                                           survey of the default group, on the networks of this machine
+/// lan                                           survey of the default group, on the networks of this host
 /// </code>
 /// </summary>
 /// <param name="Kind">The kind of search.</param>
@@ -23,10 +23,10 @@ namespace Wetware.Membership.Boot;
 /// <param name="NetworkBits">For a crawl: the number of leading bits that the addresses share.</param>
 public sealed record BootTarget(BootKind Kind, Multiaddr Address, IPEndPoint? EndPoint, string? Interface, int NetworkBits)
 {
-    /// <summary>The default survey.</summary>
+    /// <summary>The default target: a multicast survey on the loopback interface.</summary>
     public const string Default = "/ip4/228.8.8.8/udp/8822/multicast/lo";
 
-    /// <summary>The survey of the local networks.</summary>
+    /// <summary>The target that surveys the local networks by multicast.</summary>
     public const string Lan = "lan";
 
     /// <summary>

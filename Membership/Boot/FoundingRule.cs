@@ -4,14 +4,14 @@ namespace Wetware.Membership.Boot;
 
 /// <summary>
 /// Decides whether a node that found no cluster founds one, when several nodes may start at the same time. The node asks and listens for a
-/// while. If a node answers, there is a cluster to join. Otherwise, the asking node with the lowest peer id founds a cluster, and the
-/// others keep asking until it answers. Each node must ask several times within the window. Without I/O.
+/// while. If another node answers, there is a cluster to join. Otherwise, the asking node with the lowest peer id founds a cluster, and the
+/// others keep asking until it answers. Each node must ask several times within that listening window. Without I/O.
 /// </summary>
 public sealed class FoundingRule
 {
     /// <summary>
-    /// The limit, in listening windows, for how long peers with lower ids can postpone this node's decision. A peer that has not founded a
-    /// cluster by then is assumed to be a client.
+    /// The limit, in listening windows, for how long peers with lower ids can postpone this node's decision. If such a peer has not founded
+    /// a cluster by then, this node stops waiting for it.
     /// </summary>
     private const ulong WindowsMax = 4;
 
@@ -21,8 +21,8 @@ public sealed class FoundingRule
     private readonly ulong _windowMs;
     private ulong _decideAt;
 
-    /// <summary>Starts the window of a node that has sent its first question.</summary>
-    /// <param name="self">Its peer.</param>
+    /// <summary>Starts the listening window of a node that has sent its first discovery request.</summary>
+    /// <param name="self">The node's peer id.</param>
     /// <param name="ns">The name of the node's cluster.</param>
     /// <param name="windowMs">How long to listen in milliseconds. Every node must ask more than once in this time.</param>
     /// <param name="now">The present, in milliseconds.</param>

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Wetware.Membership.Boot;
 
-/// <summary>Asks a multicast group.</summary>
+/// <summary>Searches for peers by sending questions to a multicast group.</summary>
 internal sealed class SurveySearch(IPEndPoint group, ulong now, byte from, ulong pauseMsMax) : BootSearch
 {
     private const ulong StepMs = 1_000;

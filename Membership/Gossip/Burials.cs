@@ -1,12 +1,16 @@
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Removes members from the view: those that this node's detector or other members declared dead, those that left, and those whose records
-/// expired while this node was isolated. It also contacts dead members from time to time, because they may only have been disconnected.
+/// Removes members from the view (this node's list of live members): those that this node's failure detector or other members declared
+/// dead, those that left, and those whose records expired while this node was isolated. It also contacts dead members from time to time,
+/// because they may only have been disconnected.
 /// </summary>
 internal sealed class Burials(NodeState state, OwnRecord own)
 {
-    /// <summary>If all other members were silent for less than this many milliseconds, no record can have expired.</summary>
+    /// <summary>
+    /// No member's record (its signed description, which has a TTL) expires until all other members have been silent for this many
+    /// milliseconds.
+    /// </summary>
     private const ulong AloneMsMin = 1_000;
 
     private readonly List<ulong> _lost = [];
@@ -27,7 +31,7 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         Bury(record, Fate.Died);
     }
 
-    /// <summary>Handles a report that a member's observers declared it dead.</summary>
+    /// <summary>Handles a report that a member was declared dead by its observers, the members that are assigned to probe it.</summary>
     internal void Condemned(ulong from, in Word word)
     {
         if (!state.View.TryGet(word.Subject, out var record) || record.Record.Seq > word.Seq)
@@ -38,7 +42,7 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         var age = state.Contacts.Age(word.Subject, state.Now);
         if (age <= (ulong)state.Options.ContactMs)
         {
-            // This node heard from the member recently, so the report is wrong. Vouch for the member to the reporter, and forward the
+            // This node heard from the member recently, so the report is wrong. Tell the reporter that the member is alive, and forward the
             // report to the member so that it can refute it.
             state.SendQueue.Say(from, new Word(WordKind.Vouch, word.Subject, word.Seq, (uint)age));
             state.SendQueue.Say(word.Subject, word);
@@ -54,7 +58,8 @@ internal sealed class Burials(NodeState state, OwnRecord own)
     {
         var known = state.View.Contains(record.Tail);
         state.Tombstones.Add(record, fate, state.Now);
-        // A member that leaves may return. Its address is kept, because all members may have left to restart later.
+        // Keep the member's address among the remembered peers, and only mark it as unreachable. All members may have left to restart
+        // later.
         state.Sampler.View.Silence(record.Tail);
         if (!known)
         {
@@ -71,7 +76,10 @@ internal sealed class Burials(NodeState state, OwnRecord own)
         state.Changes.Enqueue(new MemberChange(fate == Fate.Left ? MemberChangeKind.Left : MemberChangeKind.Died, record));
     }
 
-    /// <summary>Removes expired records. An isolated node cannot renew its records, so they expire.</summary>
+    /// <summary>
+    /// Removes the members whose TTL has passed since this node last received any frame, because an isolated node cannot know that they are
+    /// alive.
+    /// </summary>
     internal void LoseUnrenewed()
     {
         var view = state.View;

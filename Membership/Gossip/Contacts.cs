@@ -1,8 +1,8 @@
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The time at which this node last had evidence that each member is alive: a frame from the member, or from another one that heard from
-/// it.
+/// The time at which this node last had evidence that each member is alive: a frame (gossip packet) from the member, or a report from
+/// another member that heard from it. A member's "tail" is the last 64 bits of its peer id.
 /// </summary>
 internal sealed class Contacts
 {

@@ -3,7 +3,7 @@ namespace Wetware.Membership.Gossip;
 /// <summary>A suspicion, as in SWIM: the state of a member that missed a probe and may be dead.</summary>
 internal sealed class Doubt(ulong seq, ulong since)
 {
-    /// <summary>The sequence number of the suspected member's record. A newer record ends the suspicion.</summary>
+    /// <summary>The sequence number of the suspected member's signed record of itself. A newer record ends the suspicion.</summary>
     internal ulong Seq { get; } = seq;
 
     /// <summary>The time of the last evidence that the member was alive.</summary>
@@ -19,7 +19,7 @@ internal sealed class Doubt(ulong seq, ulong since)
 
     internal ulong NextAlertAt { get; set; }
 
-    /// <summary>The observers that could not reach the member either.</summary>
+    /// <summary>The other observers (members assigned to probe this member) that could not reach it either.</summary>
     internal List<ulong> Votes { get; } = [];
 
     /// <summary>How long this node has waited for the member, in milliseconds.</summary>

@@ -3,22 +3,22 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Detects dead members. Each member probes the members that it observes, in turn. If one does not answer, it is suspected: it is probed
-/// again, directly and through others, as in SWIM (Das, Gupta and Motivala 2002), and its other observers are notified and do the same.
-/// Only observers that agree declare a death, so the trouble of a single member is not mistaken for that of another. A node that was itself
-/// stopped, or that others contradict, waits longer (Dadgar, Phillips and Currey, "Lifeguard", 2018).
+/// Detects dead members. Each member is assigned a few observers, which probe it regularly. A member that does not answer is suspected: it
+/// is probed again, directly and through others, as in SWIM (Das, Gupta and Motivala 2002), and its other observers are notified and do the
+/// same. Only observers that agree declare a death, so the trouble of a single member is not mistaken for that of another. A node that was
+/// itself stopped, or that others contradict, waits longer (Dadgar, Phillips and Currey, "Lifeguard", 2018).
 /// </summary>
 internal sealed class FailureDetector
 {
     /// <summary>
-    /// The upper limit of the local health multiplier (Lifeguard), which rises when this node itself seems to be at fault. Each step
-    /// extends the node's timeouts by a half.
+    /// The upper limit of the local health multiplier (Lifeguard), which rises when this node itself seems to be at fault. At this limit,
+    /// the node's timeouts are longer by a half.
     /// </summary>
     private const int AwarenessMax = 8;
 
     /// <summary>
-    /// The most time in milliseconds that this node's own lateness adds to its timeouts. With more, a death on an overloaded machine would
-    /// go unnoticed for too long.
+    /// The most time in milliseconds that this node's own lateness adds to its timeouts. With more, a death on an overloaded host would go
+    /// unnoticed for too long.
     /// </summary>
     private const ulong GraceMsMax = 10_000;
 
@@ -69,7 +69,7 @@ internal sealed class FailureDetector
     /// <summary>Whether a member is suspected.</summary>
     internal bool IsDoubted(ulong tail) => _doubts.ContainsKey(tail);
 
-    /// <summary>Replaces the content of a list by the suspected members.</summary>
+    /// <summary>Clears the list, and fills it with the suspected members.</summary>
     internal void ListSuspects(List<PeerId> suspects)
     {
         suspects.Clear();
@@ -129,7 +129,10 @@ internal sealed class FailureDetector
     /// <summary>Called when a probe was not answered in time.</summary>
     internal void Missed(ulong tail, ulong sentAt) => Begin(tail, sentAt);
 
-    /// <summary>Called when this node was stopped for a while: it may have missed answers, so it suspects no member.</summary>
+    /// <summary>
+    /// Called when this process was paused for a while. It may have missed answers, so it drops its open probes, restarts its suspicions,
+    /// and raises its timeouts to the maximum.
+    /// </summary>
     internal void Paused(ulong now)
     {
         _awareness = AwarenessMax;
@@ -142,7 +145,10 @@ internal sealed class FailureDetector
         }
     }
 
-    /// <summary>Called when this node ran late. It could not receive anything in the missed time, which therefore does not count.</summary>
+    /// <summary>
+    /// Called when this node ran late. The node could not receive anything in the missed time, so that time does not count towards any
+    /// timeout.
+    /// </summary>
     internal void Late(ulong missedMs)
     {
         _missedMs += missedMs;
@@ -291,8 +297,8 @@ internal sealed class FailureDetector
     }
 
     /// <summary>
-    /// Whether this node may suspect a member. A node that has just started may not, because it and its peers may be busy. Neither may a
-    /// node that receives no frames from other members, because it may be disconnected.
+    /// Whether this node may report its suspicion of a member to others. A node that has just started may not, because it and its peers may
+    /// be busy. Neither may a node that receives no frames from other members, because it may be disconnected.
     /// </summary>
     private bool MayAccuse(ulong tail, ulong now) =>
         now - _startedAt >= (ulong)_options.WitnessMs + _missedMs
@@ -306,6 +312,6 @@ internal sealed class FailureDetector
 
     private ulong Scaled(int ms) => (ulong)(ms + (ms * _awareness / (2 * AwarenessMax)));
 
-    /// <summary>Ends the suspicion of a member that was removed from the view.</summary>
+    /// <summary>Ends the suspicion of a member that was removed from this node's member list.</summary>
     internal void Forget(ulong tail) => _doubts.Remove(tail);
 }

@@ -1,14 +1,18 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>Why a member is no longer in the view.</summary>
+/// <summary>Why a member is no longer in this node's list of live members.</summary>
 internal enum Fate
 {
-    /// <summary>Its observers declared it dead. Only a newer record brings it back.</summary>
+    /// <summary>It was declared dead by the members that probe it. It returns only by publishing a newer record of itself.</summary>
     Died,
 
-    /// <summary>The member left. Only a newer record brings it back, and this node does not try to contact it.</summary>
+    /// <summary>
+    /// The member left. It returns only by publishing a newer record of itself, and this node does not try to contact it.
+    /// </summary>
     Left,
 
-    /// <summary>Its record expired while this node was isolated. Any frame from it brings it back.</summary>
+    /// <summary>
+    /// Its record expired while this node was isolated. The same record is accepted again, so the member needs no newer one to return.
+    /// </summary>
     Lost,
 }

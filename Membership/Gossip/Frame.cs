@@ -3,8 +3,8 @@ using Wetware.Membership.Gossip.Pex;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// A frame from one member to another. Fields that are zero or empty are absent. Frames may be lost, repeated and reordered; the protocol
-/// tolerates that.
+/// A packet of the gossip protocol, from one member to another. A record is a member's signed description of itself, and a view is a node's
+/// list of live members. Fields that are zero or empty are absent. Frames may be lost, repeated and reordered; the protocol tolerates that.
 /// </summary>
 public sealed class Frame
 {
@@ -23,7 +23,9 @@ public sealed class Frame
     /// <inheritdoc cref="Fingerprint"/>
     public uint ViewCount { get; set; }
 
-    /// <summary>Asks the receiver to send digests instead of records, because the sender received something twice.</summary>
+    /// <summary>
+    /// Asks the receiver to send digests (ids of records) instead of records, because the sender received something twice.
+    /// </summary>
     public bool Prune { get; set; }
 
     /// <summary>Asks the receiver to send records again, because the sender missed something.</summary>
@@ -63,7 +65,8 @@ public sealed class Frame
     public List<MessageId> MessagesWant { get; } = [];
 
     /// <summary>
-    /// One half of an exchange of samples: some of the sender's sampled records, and its own record. Empty if there is no exchange.
+    /// The request or the answer in a peer exchange: some records from the sender's random sample of peers, and its own record. Empty if
+    /// there is no exchange.
     /// </summary>
     public List<Sample> Samples { get; } = [];
 

@@ -9,9 +9,10 @@ using Wetware.Membership.Gossip.Wire;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Verifies frames and drops those that are not authentic. Each pair of peers seals its frames, and each record in them is signed by its
-/// own peer. Each rejected item is counted once, and lowers its sender's score if the sender is proved. Frames from a peer with a very
-/// low score are ignored, except for their probes, because the peer is alive.
+/// Verifies frames (gossip packets) and drops those that are not authentic. Each pair of peers encrypts ("seals") its frames. Each record
+/// in a frame is a member's description of itself, signed by that member. Each rejected item is counted once, and lowers its sender's
+/// reputation score if the sender is authenticated. Frames from a peer with a very low score are ignored, except for their probes, because
+/// the peer is alive.
 /// </summary>
 internal sealed class FrameGate : IDisposable
 {
@@ -181,8 +182,8 @@ internal sealed class FrameGate : IDisposable
     }
 
     /// <summary>
-    /// Whether an unsealed frame is a valid introduction. It proves only the records that it contains. It may introduce its sender and
-    /// request a page, which is sent to the address in the sender's own record.
+    /// Whether an unsealed frame is a valid introduction. Only the signed records in it can be trusted. It may introduce its sender and
+    /// request a page of the member list, which is sent to the address in the sender's own record.
     /// </summary>
     private bool IsIntroduction(Frame frame, ulong now)
     {
@@ -248,8 +249,8 @@ internal sealed class FrameGate : IDisposable
     }
 
     /// <summary>
-    /// Notifies a process whose record was replaced by another process with the same key. Frames for that peer are encrypted for the newer
-    /// process, so the older one must be told in an unencrypted frame.
+    /// Notifies a process whose record was replaced by that of another process with the same key. Frames for that peer are encrypted for
+    /// the newer process, so the older one must be told in an unencrypted frame.
     /// </summary>
     private void CorrectIfReplaced(ReadOnlySpan<byte> envelope, SignedRecord known, ServerId server, ulong now)
     {
@@ -334,7 +335,7 @@ internal sealed class FrameGate : IDisposable
         return record;
     }
 
-    /// <summary>Opens the messages that are new.</summary>
+    /// <summary>Verifies the pub/sub messages that this node has not seen, and adds them to the frame.</summary>
     private void OpenMessages(Frame frame)
     {
         foreach (var envelope in _parts.Messages)
@@ -368,7 +369,8 @@ internal sealed class FrameGate : IDisposable
     }
 
     /// <summary>
-    /// Verifies the records in the samples of peers that are not in the view. Removes each sample whose record is rejected.
+    /// Verifies the records in a peer exchange (samples), except those of current members, which are known already. Removes each sample
+    /// whose record is rejected.
     /// </summary>
     private void OpenSamples(Frame frame)
     {

@@ -2,7 +2,10 @@ using Wetware.Membership.Gossip.Pex;
 
 namespace Wetware.Membership.Gossip;
 
-/// <summary>Handles the content of a frame: records, probes, statements, digests, parts of views, messages, samples and pages.</summary>
+/// <summary>
+/// Handles the content of a frame (a gossip packet): members' signed records, probes, statements about members, digests (ids of records),
+/// comparisons and pages of views (member lists), pub/sub messages, and peer exchanges.
+/// </summary>
 internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials burials, MemberSampling sampling)
 {
     private readonly List<ulong> _scratch = [];
@@ -109,7 +112,9 @@ internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials buria
         }
     }
 
-    /// <summary>Handles the parts for the broadcast tree, the comparison of views, topics, and joining nodes.</summary>
+    /// <summary>
+    /// Handles the frame's content for the broadcast tree, the comparison of views, pub/sub topics, peer exchange, and joining nodes.
+    /// </summary>
     internal void Exchange(Frame frame)
     {
         if (frame.Prune)

@@ -1,6 +1,9 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>Counters of a node since its start.</summary>
+/// <summary>
+/// Counters of a node's gossip protocol since its start. A frame is one gossip packet, and a record is a member's signed description of
+/// itself.
+/// </summary>
 public sealed class GossipCounters
 {
     /// <summary>Frames received.</summary>
@@ -24,7 +27,7 @@ public sealed class GossipCounters
     /// <summary>Frames dropped because their sender exceeded the rate limit.</summary>
     public long Excess { get; set; }
 
-    /// <summary>Frames ignored, except for their probes, because of their sender's low score.</summary>
+    /// <summary>Frames ignored, except for their probes, because of their sender's low reputation score.</summary>
     public long Ignored { get; set; }
 
     /// <summary>Records that were not newer than the known ones.</summary>
@@ -36,10 +39,10 @@ public sealed class GossipCounters
     /// <summary>How often this node was declared dead and refuted it.</summary>
     public long Refuted { get; set; }
 
-    /// <summary>How often this node detected that it had been stopped.</summary>
+    /// <summary>How often this node detected that its process had been paused.</summary>
     public long Paused { get; set; }
 
-    /// <summary>The total time in milliseconds by which this node ran late. If it grows, the machine is overloaded.</summary>
+    /// <summary>The total time in milliseconds by which this node ran late. If it grows, the host is overloaded.</summary>
     public long LateMs { get; set; }
 
     /// <summary>How often another process with the same key was detected.</summary>
@@ -48,7 +51,7 @@ public sealed class GossipCounters
     /// <summary>Messages of topics that were dropped because the application was too slow.</summary>
     public long Undelivered { get; set; }
 
-    /// <summary>Exchanges of samples that this node started.</summary>
+    /// <summary>Peer exchanges that this node started. In one, two nodes swap random samples of the peers that they know.</summary>
     public long ExchangesBegun { get; set; }
 
     /// <summary>Exchanges that this node started and that were answered.</summary>
@@ -57,6 +60,6 @@ public sealed class GossipCounters
     /// <summary>Exchanges that this node started and that were not answered in time.</summary>
     public long ExchangesLost { get; set; }
 
-    /// <summary>Samples that were rejected: unrequested, too frequent, or invalid.</summary>
+    /// <summary>Peer exchange requests and answers that were rejected, because they were unrequested, late or invalid.</summary>
     public long ExchangesRefused { get; set; }
 }

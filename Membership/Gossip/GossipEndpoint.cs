@@ -9,10 +9,10 @@ using Wetware.Membership.Routing;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The membership of one node, with frames as bytes: the protocol, its wire format and seals, and the routing table that it fills. Without
-/// I/O. One loop calls <see cref="Tick"/> every <see cref="GossipOptions.TickMs"/>, <see cref="Receive"/> for every frame, and after each
-/// of them <see cref="TryTakeOutgoing"/> until it returns false. Each frame fits in one datagram or one call. Lost frames are not an error.
-/// Time is in milliseconds of a clock that never goes back.
+/// One node's gossip protocol, together with the encoding and encryption of its frames (packets), and the routing table that it fills.
+/// Without I/O. One thread calls <see cref="Tick"/> every <see cref="GossipOptions.TickMs"/>, <see cref="Receive"/> for every frame, and
+/// after each of them <see cref="TryTakeOutgoing"/> until it returns false. Each frame fits in one datagram or one call. Lost frames are
+/// not an error. Time is in milliseconds of a clock that never goes back.
 /// </summary>
 public sealed class GossipEndpoint : ISelf, IDisposable
 {
@@ -33,7 +33,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     private ulong _published;
     private ulong _renewAt;
 
-    /// <summary>The certificate in the latest record of this node.</summary>
+    /// <summary>The certificate in the latest signed record that this node has published about itself.</summary>
     private ReadOnlyMemory<byte> _certificate;
 
     /// <summary>Creates a node that knows only itself.</summary>
@@ -61,16 +61,18 @@ public sealed class GossipEndpoint : ISelf, IDisposable
         _feed = new TableFeed(Node, Table, now);
     }
 
-    /// <summary>The protocol. Read its state, but do not call its methods.</summary>
+    /// <summary>The protocol's state machine. Read its state, but do not call its methods.</summary>
     public GossipNode Node { get; }
 
-    /// <summary>The records of all members, including this node. Use snapshots only, and create them only on the driving thread.</summary>
+    /// <summary>
+    /// The records of all members, including this node. Use snapshots only, and create them only on the thread that calls <c>Tick</c>.
+    /// </summary>
     public RoutingTable Table { get; }
 
     /// <summary>The counters of the node.</summary>
     public GossipCounters Counters => Node.Counters;
 
-    /// <summary>Adds an address where another member may listen: a configured one, or one that boot found.</summary>
+    /// <summary>Adds an address where another member may listen: a configured one, or one that peer discovery found.</summary>
     public void AddSeed(Multiaddr address) => Node.AddSeed(address);
 
     /// <summary>How many peers the node remembers.</summary>
@@ -132,7 +134,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     /// <summary>Whether bytes have the form of a file of remembered peers. Their signatures are checked when they are used.</summary>
     public static bool IsPeersFile(ReadOnlyMemory<byte> file) => PexCodec.TryRead(file, out _, out _);
 
-    /// <summary>Replaces the published profile of this node, and sends it to all members.</summary>
+    /// <summary>Replaces the published profile (host name, labels and addresses) of this node, and sends it to all members.</summary>
     /// <param name="profile">The new profile of the same peer.</param>
     /// <param name="now">The present, in milliseconds.</param>
     public void Say(Profile profile, ulong now)
@@ -249,7 +251,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     /// <summary>Takes the next membership change; false if there is none.</summary>
     public bool TryTakeChange(out MemberChange change) => _feed.TryTakeChange(out change);
 
-    /// <summary>Returns its buffers. The caller still owns the key.</summary>
+    /// <summary>Releases the buffers and ciphers. The caller still owns the key.</summary>
     public void Dispose()
     {
         _heartbeats.Dispose();

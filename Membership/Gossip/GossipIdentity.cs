@@ -17,10 +17,10 @@ public sealed record GossipIdentity
     /// <summary>Identifies this run of the process. A random number.</summary>
     public required ServerId Server { get; init; }
 
-    /// <summary>The published profile of the node.</summary>
+    /// <summary>The host name, labels and addresses that the node publishes.</summary>
     public required Profile Profile { get; init; }
 
-    /// <summary>Decides which nodes may be members. Called for every frame.</summary>
+    /// <summary>Decides which nodes may be members. Called for every gossip packet.</summary>
     public IAdmission Admission { get; init; } = IAdmission.Open;
 
     /// <summary>The TTL of the node's heartbeats in milliseconds.</summary>

@@ -7,14 +7,16 @@ using Wetware.Membership.Gossip.Pex;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The membership protocol of one node, without I/O. The caller passes the time and the received frames. The node returns frames to send
-/// and the changes of its view of the cluster. All content of a frame must have been authenticated. Time is in milliseconds of a clock that
-/// never goes back. All randomness comes from the seed. Not safe for concurrent use. Invariant: the node itself is in its view, with its
-/// latest record, until it leaves.
+/// The membership protocol of one node, without I/O. The caller passes the time and the received frames (gossip packets). The node returns
+/// frames to send and the changes of its view: its list of live members, each with the signed record in which it describes itself. All
+/// content of a frame must have been authenticated. Time is in milliseconds of a clock that never goes back. All randomness comes from the
+/// seed. Not safe for concurrent use. Invariant: the node itself is in its view, with its latest record, until it leaves.
 /// </summary>
 public sealed class GossipNode
 {
-    /// <summary>Milliseconds with only probes after which the node needs fewer ticks.</summary>
+    /// <summary>
+    /// After this many milliseconds without traffic other than probes and peer exchanges, the node is idle and may skip ticks.
+    /// </summary>
     private const ulong IdleMs = 5_000;
 
     private readonly NodeState _state;
@@ -30,7 +32,7 @@ public sealed class GossipNode
 
     /// <summary>Creates a node that knows only itself.</summary>
     /// <param name="options">The protocol's times and sizes.</param>
-    /// <param name="self">Seals this node's records.</param>
+    /// <param name="self">Signs this node's records.</param>
     /// <param name="firstSeq">
     /// The number of its first record. Derive it from the wall clock, so that it is above the numbers of earlier runs.
     /// </param>
@@ -60,7 +62,9 @@ public sealed class GossipNode
     /// <summary>Whether the node has left. Then it sends nothing more.</summary>
     public bool HasLeft { get; private set; }
 
-    /// <summary>Whether this node has given way to another process with the same key. Then it no longer renews its record.</summary>
+    /// <summary>
+    /// Whether another running process has the same key, and this node has lost the tie-break. Then it no longer renews its record.
+    /// </summary>
     public bool HasYielded => _own.HasYielded;
 
     /// <summary>The counters of the node.</summary>
@@ -111,10 +115,10 @@ public sealed class GossipNode
         return span;
     }
 
-    /// <summary>The scores of the peers.</summary>
+    /// <summary>The reputation scores of the peers.</summary>
     internal PeerScores PeerScores => _state.PeerScores;
 
-    /// <summary>The peers that this node remembers.</summary>
+    /// <summary>The random sample of peers that this node remembers, also across restarts.</summary>
     internal PexView Sample => _state.Sampler.View;
 
     /// <summary>Adds a remembered peer from an earlier start. It may no longer exist.</summary>
@@ -136,7 +140,7 @@ public sealed class GossipNode
         }
     }
 
-    /// <summary>Seals a new record after a change of the profile, and sends it to all members.</summary>
+    /// <summary>Signs a new record after a change of the profile, and sends it to all members.</summary>
     public void Refresh(ulong now)
     {
         Advance(now);
@@ -231,7 +235,8 @@ public sealed class GossipNode
     }
 
     /// <summary>
-    /// Tells a process that another process with the same key has replaced its record. It can then publish a newer record, or yield.
+    /// Tells a process that another process with the same key has replaced its record. That process then publishes a newer record, or stops
+    /// publishing if it loses the tie-break.
     /// </summary>
     internal void Correct(SignedRecord replaced, SignedRecord known)
     {
@@ -314,7 +319,7 @@ public sealed class GossipNode
             _state.Detector.Paused(now);
         }
 
-        // On a healthy machine, ticks are late by less than a tick.
+        // On a healthy host, ticks are late by less than a tick.
         var punctual = (ulong)((2 + _skipped) * _state.Options.TickMs);
         if (passed > punctual)
         {

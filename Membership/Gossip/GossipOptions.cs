@@ -3,7 +3,8 @@ using Wetware.Membership.Gossip.Pex;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The times and sizes of the membership protocol. All members of a cluster should use the same values. Times are in milliseconds.
+/// The times and sizes of the membership protocol. All members of a cluster should use the same values. Times are in milliseconds. A view
+/// is a node's list of live members, and a record is a member's signed description of itself.
 /// </summary>
 public sealed record GossipOptions
 {
@@ -14,7 +15,8 @@ public sealed record GossipOptions
     public int TickMs { get; init; } = 50;
 
     /// <summary>
-    /// The number of rings. Each member has a place in every ring. It has this many observers and up to twice as many neighbours.
+    /// The number of hash rings on which all members are placed. Each member has this many observers, which probe it, and up to twice as
+    /// many neighbours, to which it forwards new records.
     /// </summary>
     public int Rings { get; init; } = 3;
 
@@ -25,7 +27,8 @@ public sealed record GossipOptions
     public int ProbeMs { get; init; } = 667;
 
     /// <summary>
-    /// Every n-th probe goes to a random member instead of an observed one, so that a wrong view cannot hide a member. This is n.
+    /// One probe in this many goes to a random member instead of an observed one, so that a member is probed even if wrong views give it no
+    /// observer.
     /// </summary>
     public int RandomProbeEvery { get; init; } = 12;
 
@@ -48,7 +51,8 @@ public sealed record GossipOptions
     public int MajorityMs { get; init; } = 2_400;
 
     /// <summary>
-    /// After this time, a suspected member is declared dead if no member has vouched for it, even if only one observer suspects it.
+    /// After this time, a suspected member is declared dead if no member has reported that it is alive, even if only one observer suspects
+    /// it.
     /// </summary>
     public int AloneMs { get; init; } = 6_000;
 
@@ -56,23 +60,28 @@ public sealed record GossipOptions
     public int VerifyMs { get; init; } = 1_500;
 
     /// <summary>
-    /// A tick that is later than this means that this node was stopped. All pending answers then get that much more time.
+    /// A gap between ticks of at least this means that this process was paused. Its open probes are then dropped, and its suspicions start
+    /// again.
     /// </summary>
     public int PauseMs { get; init; } = 500;
 
     /// <summary>
-    /// A node suspects no member until it has run for this long, because nodes that start at the same time are all busy and late. Time in
+    /// A node reports no suspicion until it has run for this long, because nodes that start at the same time are all busy and late. Time in
     /// which it did not run does not count.
     /// </summary>
     public int WitnessMs { get; init; } = 5_000;
 
-    /// <summary>A node that has received no frame for this long suspects no member.</summary>
+    /// <summary>
+    /// A node that has received no packet from any other member for this long reports no suspicion, because it may be disconnected itself.
+    /// </summary>
     public int ContactMs { get; init; } = 1_500;
 
     /// <summary>How long to wait for an announced record before it is requested.</summary>
     public int GraftMs { get; init; } = 100;
 
-    /// <summary>How long digests are held back, because the record itself may arrive by another link.</summary>
+    /// <summary>
+    /// How long a node delays the announcement of a new record's id, because the record itself may arrive by another link.
+    /// </summary>
     public int LazyMs { get; init; } = 50;
 
     /// <summary>Differing views are compared in detail once this node's view has not changed for this long.</summary>
@@ -82,7 +91,7 @@ public sealed record GossipOptions
     public int SyncMs { get; init; } = 1_000;
 
     /// <summary>
-    /// A node counts as young for this long after its record was sealed. A young node compares views ten times as often, and introduces
+    /// A node counts as young for this long after its record was signed. A young node compares views ten times as often, and introduces
     /// itself.
     /// </summary>
     public int YoungMs { get; init; } = 5_000;
@@ -112,10 +121,12 @@ public sealed record GossipOptions
     /// </summary>
     public int SeedMsMax { get; init; } = 15_000;
 
-    /// <summary>The number of records in a page of a view.</summary>
+    /// <summary>The number of records in a page of a view, which a joining node downloads page by page.</summary>
     public int PageRecords { get; init; } = 64;
 
-    /// <summary>A frame ends at about this size in bytes, so that it fits in a datagram. Pages of a view are longer.</summary>
+    /// <summary>
+    /// A frame (gossip packet) ends at about this size in bytes, so that it fits in a datagram. Pages of a view are longer.
+    /// </summary>
     public int FrameBytes { get; init; } = 1_200;
 
     /// <summary>
@@ -124,7 +135,9 @@ public sealed record GossipOptions
     /// </summary>
     public int SessionKeyMs { get; init; } = 3_600_000;
 
-    /// <summary>The options of peer sampling.</summary>
+    /// <summary>
+    /// The options of peer sampling, by which a node keeps a random sample of all peers to contact after a partition or restart.
+    /// </summary>
     public PexOptions Pex { get; init; } = PexOptions.Default;
 
     /// <summary>Checks the values.</summary>

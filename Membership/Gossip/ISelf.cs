@@ -1,6 +1,6 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>Signs the records of this node.</summary>
+/// <summary>Signs the records in which this node describes itself to the other members.</summary>
 public interface ISelf
 {
     /// <summary>Signs this node's record with a sequence number.</summary>

@@ -4,8 +4,8 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Loads a new node's first view: it contacts a seed address, and then requests the seed's view page by page. Seeds that are not in the
-/// view are contacted again and again, at growing intervals.
+/// Loads a new node's first view (its list of live members): it contacts a seed address, and then requests the seed's view page by page.
+/// Seeds that are not in the view are contacted again and again, at growing intervals.
 /// </summary>
 internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue outbox)
 {
@@ -81,7 +81,7 @@ internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue o
         var end = start;
         if (start == 0)
         {
-            // A new node can verify a frame only if it knows the sender.
+            // Start with this node's own signed record, because a new node can verify a packet only if it knows the sender.
             frame.Records.Add(own);
         }
 

@@ -3,15 +3,15 @@ namespace Wetware.Membership.Gossip;
 /// <summary>How a member changed.</summary>
 public enum MemberChangeKind
 {
-    /// <summary>It is new.</summary>
+    /// <summary>The member is new to the list.</summary>
     Joined,
 
-    /// <summary>It published a new profile.</summary>
+    /// <summary>The member published a newer record of itself.</summary>
     Updated,
 
-    /// <summary>It left.</summary>
+    /// <summary>The member announced that it is leaving.</summary>
     Left,
 
-    /// <summary>Its observers declared it dead.</summary>
+    /// <summary>The member was declared dead, or its record expired while this node was isolated.</summary>
     Died,
 }

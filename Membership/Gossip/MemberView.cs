@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The members of the cluster as this node sees them, including itself, in no order, with a fingerprint of the whole view. Invariant: the
-/// fingerprint is the exclusive or of the members' fingerprints.
+/// The members of the cluster as this node sees them, including itself, in no order, with a fingerprint (a hash by which two nodes can
+/// compare their views). Invariant: the fingerprint is the exclusive or of the members' fingerprints.
 /// </summary>
 internal sealed class MemberView
 {

@@ -1,6 +1,6 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>Identifies a message of a topic.</summary>
+/// <summary>Identifies a pub/sub message.</summary>
 /// <param name="Origin">The last 64 bits of the publisher's peer id.</param>
 /// <param name="Number">
 /// The number of the message among all that this run of the publisher has published. Starts from the current time.

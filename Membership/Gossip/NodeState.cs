@@ -5,7 +5,8 @@ using Wetware.Membership.Gossip.Pex;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The state that the parts of one node's protocol share: present and former members, links, outgoing frames, and the time.
+/// The state that the parts of one node's gossip protocol share: present and former members, broadcast links, outgoing packets, and the
+/// time.
 /// </summary>
 internal sealed class NodeState
 {
@@ -33,7 +34,7 @@ internal sealed class NodeState
 
     internal GossipOptions Options { get; }
 
-    /// <summary>This node's short name: the last 64 bits of its peer id, which identify it in frames.</summary>
+    /// <summary>This node's short name: the last 64 bits of its peer id, which identify it in gossip packets.</summary>
     internal ulong Tail { get; }
 
     /// <summary>The current time, which never goes back.</summary>
@@ -69,7 +70,7 @@ internal sealed class NodeState
 
     internal GossipCounters Counters { get; } = new();
 
-    /// <summary>Changes of the view that the application has not taken yet.</summary>
+    /// <summary>Changes of the member list that the application has not taken yet.</summary>
     internal Queue<MemberChange> Changes { get; } = new();
 
     /// <summary>All randomness of the node.</summary>

@@ -3,14 +3,15 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The record of this node. It is sealed again when the profile changes, when other members declare this node dead, and when a record of an
-/// earlier run arrives. Invariant: the record in the view is the latest sealed one, until the node leaves.
+/// The record in which this node describes itself to the other members. It is signed ("sealed") again with a higher number when the profile
+/// changes, when other members declare this node dead, and when a record of an earlier run arrives. Invariant: the record in this node's
+/// own member list is the latest sealed one, until the node leaves.
 /// </summary>
 internal sealed class OwnRecord
 {
     /// <summary>
-    /// How often this node outbids a record that another process signed with the same key. If that happens more often, the other process is
-    /// not an earlier run: it is running now.
+    /// How often this node replaces a record that another process signed with the same key, by publishing a higher number. If that happens
+    /// more often, the other process is not an earlier run: it is running now.
     /// </summary>
     private const int JumpsMax = 3;
 
@@ -32,7 +33,9 @@ internal sealed class OwnRecord
     /// <summary>The time at which the latest record was signed.</summary>
     internal ulong Since { get; private set; }
 
-    /// <summary>Whether this node has given way to another process with the same key.</summary>
+    /// <summary>
+    /// Whether another running process has the same key, and this node has lost the tie-break and stopped publishing records.
+    /// </summary>
     internal bool HasYielded { get; private set; }
 
     /// <summary>Whether the record is so new that other members may not have it yet.</summary>
@@ -73,8 +76,8 @@ internal sealed class OwnRecord
 
         if (!record.IsLeave && ++_jumps > JumpsMax)
         {
-            // Two running processes use the same key. The one with the higher server id yields; otherwise they would replace each other's
-            // records forever.
+            // Two running processes use the same key. The one with the higher server id (the random id of its run) stops publishing;
+            // otherwise they would replace each other's records forever.
             _state.Counters.Conflicts++;
             HasYielded |= Latest.Record.Server > record.Record.Server;
         }
@@ -103,7 +106,7 @@ internal sealed class OwnRecord
         _state.SendQueue.Urgent(to);
     }
 
-    /// <summary>Adds the view's fingerprint to a probe, and the node's record if the receiver may not have it.</summary>
+    /// <summary>Adds the hash of this node's member list to a probe, and the node's record if the receiver may not have it.</summary>
     internal void Introduce(ulong to, Frame frame)
     {
         Invariant.Check(to != _state.Tail);

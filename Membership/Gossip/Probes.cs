@@ -3,10 +3,15 @@ using Wetware.Core;
 
 namespace Wetware.Membership.Gossip;
 
-/// <summary>The open probes, and the order in which members are probed. Invariant: at most <see cref="OpenMax"/> probes are open.</summary>
+/// <summary>
+/// The failure detector's unanswered ("open") probes, and the order in which members are probed. Invariant: at most <see cref="OpenMax"/>
+/// probes are open.
+/// </summary>
 internal sealed class Probes(GossipOptions options, ulong self, MemberView view, Rings rings, SendQueue outbox)
 {
-    /// <summary>Many more than are open in a healthy cluster. Beyond it, the oldest probe is dropped.</summary>
+    /// <summary>
+    /// The maximum number of open probes, far more than a healthy cluster has. At the limit, the oldest probe is dropped.
+    /// </summary>
     private const int OpenMax = 256;
 
     private readonly List<Probe> _open = [];
@@ -32,7 +37,7 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
 
         if (now >= _nextAt)
         {
-            // A tenth of jitter in either direction prevents members from probing in step.
+            // Vary the interval by up to 10% in either direction, so that members do not all probe at the same time.
             var tenth = options.ProbeMs / 10;
             _nextAt = now + (ulong)(options.ProbeMs + prng.Between(-tenth, tenth));
             if (Next(ref prng) is { } next)
@@ -65,7 +70,10 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
         Invariant.Check(_open.Count <= OpenMax);
     }
 
-    /// <summary>Closes the probes that an answer belongs to, and returns the members to notify.</summary>
+    /// <summary>
+    /// Closes the probes that an answer belongs to. Adds the members that requested them to <c>askers</c>, and returns whether one of the
+    /// probes was this node's own.
+    /// </summary>
     internal bool Answered(ulong from, uint number, List<ulong> askers)
     {
         var own = false;
@@ -102,7 +110,7 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
         }
     }
 
-    /// <summary>Chooses the member to probe: the observed members in turn, and from time to time a random member.</summary>
+    /// <summary>Chooses the member to probe: the members assigned to this node in turn, and from time to time a random member.</summary>
     private ulong? Next(ref Prng prng)
     {
         if (view.Count < 2)

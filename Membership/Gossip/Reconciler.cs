@@ -1,10 +1,11 @@
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Finds the differences between two views and removes them. Every probe and answer contains a fingerprint of the whole view. If the
-/// fingerprints differ for longer than news takes to spread, the two nodes compare fingerprints of ever smaller parts, then digests, and
-/// send each other the missing records. This takes a logarithmic number of steps. If one node has a member that the other declared dead,
-/// both probe it before they change their view. So two halves of a cluster can merge without losing members.
+/// Finds the differences between two nodes' views (lists of live members), and removes them. Every probe and answer contains a fingerprint
+/// (hash) of the whole view. If the fingerprints differ for longer than news takes to spread, the two nodes compare fingerprints of ever
+/// smaller parts, then digests (ids of the members' records), and send each other the missing records. This takes a logarithmic number of
+/// steps. If one node has a member that the other declared dead, both probe it before they change their view. So two halves of a cluster
+/// can merge without losing members.
 /// </summary>
 internal sealed class Reconciler(GossipOptions options, MemberView view, Tombstones tombstones, SendQueue outbox)
 {
@@ -36,7 +37,8 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
     }
 
     /// <summary>
-    /// Answers another node's description of a part with smaller parts or with missing records. Returns the members to verify.
+    /// Answers another node's description of a part with smaller parts or with missing records. Adds to <c>verify</c> the members that the
+    /// other node lists but this node has removed, which must be probed.
     /// </summary>
     internal void Answer(ulong from, SyncRange range, List<ulong> verify)
     {

@@ -4,11 +4,12 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Assigns observers to members. Every member has a place in each of a few rings, determined by a hash of its name. In each ring, a member
-/// is observed by the one before it. So all nodes with the same view agree on the observers without communication. Rings with independent
-/// hashes form a graph in which all members are a few steps apart, and which stays connected when many members fail (Suresh and others,
-/// "Rapid", 2018, section 4.1). In a small view, several rings often have the same predecessor. Then the next one that is not yet an
-/// observer is used, so that each member has as many observers as rings, if there are enough members.
+/// Assigns each member its observers, which probe it to detect its failure. Every member has a place in each of a few rings, determined by
+/// a hash of its peer id. In each ring, a member is observed by the one before it. So all nodes with the same view (list of live members)
+/// agree on the observers without communication. Rings with independent hashes form a graph in which all members are a few steps apart, and
+/// which stays connected when many members fail (Suresh and others, "Rapid", 2018, section 4.1). In a small view, several rings often have
+/// the same predecessor. Then the next one that is not yet an observer is used, so that each member has as many observers as rings, if
+/// there are enough members.
 /// </summary>
 internal sealed class Rings
 {

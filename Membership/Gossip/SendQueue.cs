@@ -5,12 +5,12 @@ using Wetware.Membership.Gossip.Pex;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Collects outgoing data for each member into few frames. Urgent data is sent after the current event. The rest waits for the next tick,
-/// to share a frame.
+/// Collects outgoing data for each member into few frames (gossip packets). Urgent data is sent after the current event. The rest waits for
+/// the next tick, to share a frame.
 /// </summary>
 internal sealed class SendQueue(ulong self, GossipOptions options)
 {
-    /// <summary>The size that a record adds to a frame in bytes, besides its envelope.</summary>
+    /// <summary>The size that a record adds to a frame in bytes, besides its signed bytes.</summary>
     private const int RecordOverhead = 8;
 
     private const int WordBytes = 24;
@@ -138,7 +138,7 @@ internal sealed class SendQueue(ulong self, GossipOptions options)
         frame.SizeEstimate += 8 + (range.Prints.Count * sizeof(uint)) + (range.Digests.Count * DigestBytes);
     }
 
-    /// <summary>Adds one half of an exchange of samples.</summary>
+    /// <summary>Adds the request or the answer of a peer exchange.</summary>
     internal void Exchange(ulong to, List<Sample> samples, bool isAnswer)
     {
         var bytes = 0;
@@ -158,7 +158,7 @@ internal sealed class SendQueue(ulong self, GossipOptions options)
         frame.SizeEstimate += bytes;
     }
 
-    /// <summary>A separate frame for a page, which may be longer than a datagram.</summary>
+    /// <summary>A separate frame for a page of the member list, which may be longer than a datagram.</summary>
     internal Frame Page(ulong to)
     {
         var frame = New();
@@ -174,7 +174,7 @@ internal sealed class SendQueue(ulong self, GossipOptions options)
         return frame;
     }
 
-    /// <summary>Closes the urgent frames.</summary>
+    /// <summary>Closes the urgent frames, so that they can be taken for sending.</summary>
     internal void CloseUrgent()
     {
         foreach (var to in _urgent)
@@ -187,7 +187,7 @@ internal sealed class SendQueue(ulong self, GossipOptions options)
         _urgent.Clear();
     }
 
-    /// <summary>Closes all frames.</summary>
+    /// <summary>Closes all frames, so that they can be taken for sending.</summary>
     internal void CloseAll()
     {
         foreach (var (to, frame) in _open)

@@ -4,15 +4,15 @@ using Wetware.Membership.Routing;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// A record with the sealed envelope of its peer, so that any member can forward it and need not be trusted. Immutable. Invariant: the
-/// envelope was verified, and its signer is the record's peer.
+/// A peer's description of itself (its record), with the bytes that the peer signed (the envelope). So any member can forward it and need
+/// not be trusted. Immutable. Invariant: the envelope was verified, and its signer is the record's peer.
 /// </summary>
 /// <param name="Record">The content.</param>
 /// <param name="Envelope">The signed bytes.</param>
 /// <param name="IsLeave">Whether the record announces that the peer leaves.</param>
 public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelope, bool IsLeave)
 {
-    /// <summary>The key that sealed the record; null only in simulations, which do not seal records.</summary>
+    /// <summary>The key that signed the record; null only in simulations, which do not sign records.</summary>
     public PublicKey? Signer { get; init; }
 
     /// <summary>The public key for key agreement with a peer whose identity key is not a P-256 key; empty for other peers.</summary>
@@ -30,7 +30,7 @@ public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelo
     public ulong Tail { get; } = Record.Peer.Tail;
 
     /// <summary>
-    /// The record's contribution to the fingerprint of a view: 64 bits that depend on the peer, its run and the record's number.
+    /// The record's contribution to the hash of a node's member list: 64 bits that depend on the peer, its run and the record's number.
     /// </summary>
     internal ulong Print => Mix(Mix(Mix(Tail) + Record.Seq) + Record.Server.Value);
 

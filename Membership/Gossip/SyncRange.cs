@@ -1,9 +1,9 @@
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// A part of a view, used to find the differences between two views. It contains the members whose short names (the last 64 bits of their
-/// peer ids) start with the given digits (of four bits). It is described by the fingerprints of its sixteen sub-parts, or by its digests if
-/// it is small.
+/// A part of a view (a node's list of live members), used to find the differences between two views. It contains the members whose short
+/// names (the last 64 bits of their peer ids) start with the given digits (of four bits). It is described by the fingerprints (hashes) of
+/// its sixteen sub-parts, or by the ids of its members' records if it is small.
 /// </summary>
 /// <param name="Depth">How many digits the members share.</param>
 /// <param name="Prefix">Those digits.</param>

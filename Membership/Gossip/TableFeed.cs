@@ -4,8 +4,8 @@ using Wetware.Membership.Routing;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Keeps a routing table equal to a view. The records of members are renewed well within their TTL, a slice of the view at each tick.
-/// Members that are removed from the view are removed from the table at once.
+/// Keeps a routing table equal to the gossip protocol's view (its list of live members). The records of members are renewed well within
+/// their TTL, a slice of the view at each tick. Members that are removed from the view are removed from the table at once.
 /// </summary>
 internal sealed class TableFeed
 {
@@ -67,7 +67,7 @@ internal sealed class TableFeed
 
         while (_table.TryExpire(now, out var expired))
         {
-            // The record of a member can only expire if this process was stopped. The member is still in the view.
+            // The record of a member can only expire if this process was paused. The member is still in the view.
             if (_node.TryGet(expired.Peer.Tail, out var member))
             {
                 _table.Upsert(member!.Record, now);

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The members that died or left, with their last records. Their old records are rejected, returning members are recognised, and members
-/// that died are contacted from time to time. Limited in number and time; the oldest are deleted first.
+/// The members that died or left, with the last signed record that each published. Their old records are rejected, returning members are
+/// recognised, and members that died are contacted from time to time. Limited in number and time; the oldest are deleted first.
 /// </summary>
 internal sealed class Tombstones(int countMax, ulong keepMs)
 {
@@ -50,7 +50,7 @@ internal sealed class Tombstones(int countMax, ulong keepMs)
         _graves.TryGetValue(record.Tail, out var grave)
         && (grave.Fate == Fate.Lost ? grave.Record.Supersedes(record) : !record.Supersedes(grave.Record));
 
-    /// <summary>Whether a digest names an outdated record.</summary>
+    /// <summary>Whether a digest (the short id of a record) names a record that is outdated by its member's death or departure.</summary>
     internal bool Blocks(Digest digest, [NotNullWhen(true)] out SignedRecord? buried)
     {
         buried = null;

@@ -1,8 +1,8 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>A message of a topic, sealed by its publisher. Invariant: the envelope was verified, and its signer is the origin.</summary>
-/// <param name="Id">Its name.</param>
+/// <summary>A pub/sub message, signed by its publisher. Invariant: the envelope was verified, and its signer is the origin.</summary>
+/// <param name="Id">The publisher and the message's number.</param>
 /// <param name="Topic">The topic.</param>
 /// <param name="Data">The content.</param>
-/// <param name="Envelope">The sealed envelope that contains the message.</param>
+/// <param name="Envelope">The signed bytes that contain the message.</param>
 public sealed record TopicMessage(MessageId Id, string Topic, ReadOnlyMemory<byte> Data, ReadOnlyMemory<byte> Envelope);

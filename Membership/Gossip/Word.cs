@@ -1,6 +1,9 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>A statement about a member. It applies only to the record with <paramref name="Seq"/>: a newer record refutes it.</summary>
+/// <summary>
+/// A statement about a member in the gossip protocol, such as "I cannot reach it". It applies only to the member's signed record with
+/// <paramref name="Seq"/>: a newer record refutes it.
+/// </summary>
 /// <param name="Kind">The kind of statement.</param>
 /// <param name="Subject">The last 64 bits of the member's peer id.</param>
 /// <param name="Seq">The number of the member's record that the sender has.</param>

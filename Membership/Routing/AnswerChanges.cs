@@ -3,8 +3,9 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Membership.Routing;
 
 /// <summary>
-/// The changes in a query's results between two snapshots of one table. The snapshots share the parts that have not been written since, so
-/// the cost depends on the number of changes, not on the size of the table. A newer heartbeat with the same content is not a change.
+/// The changes in a query's results between two snapshots of one routing table. The snapshots share the parts that have not been written
+/// since, so the cost depends on the number of changes, not on the size of the table. A newer heartbeat with the same content is not a
+/// change.
 /// </summary>
 public static class AnswerChanges
 {
@@ -12,7 +13,9 @@ public static class AnswerChanges
     public static IEnumerable<AnswerChange> Between(RoutingSnapshot older, RoutingSnapshot newer, Query query) =>
         query.Limit >= older.Count && query.Limit >= newer.Count ? OfAll(older, newer, query) : OfFirst(older, newer, query);
 
-    /// <summary>Without a limit, each record is in the results or not, independent of the others.</summary>
+    /// <summary>
+    /// If the query's limit does not cut off any result, each record is in the results or not, independent of the others.
+    /// </summary>
     private static IEnumerable<AnswerChange> OfAll(RoutingSnapshot older, RoutingSnapshot newer, Query query)
     {
         for (var slot = Next(older, newer, 0); slot >= 0; slot = Next(older, newer, slot + 1))

@@ -5,7 +5,7 @@ namespace Wetware.Membership.Routing;
 /// <summary>
 /// One row of an index: a key, the peer, and the slot of its record. Ordered by key, then by peer, so no two rows are equal. The row
 /// contains the first sixteen bytes of the key and eight bytes of the peer id. They decide nearly every comparison without following a
-/// reference. In the server index, the head is the whole key. In the peer index, the key is empty.
+/// reference. In the index by server id, the first eight bytes (<c>Head</c>) are the whole key. In the peer index, the key is empty.
 /// </summary>
 internal readonly struct IndexEntry
 {

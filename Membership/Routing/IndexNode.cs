@@ -5,8 +5,9 @@ namespace Wetware.Membership.Routing;
 
 /// <summary>
 /// A node of an <see cref="OrderedIndex"/>. A leaf contains rows. An inner node contains children, each with a separator row that is not
-/// above the child's first row and is above the previous child's last row. A node may be changed in place only in the epoch that created
-/// it. Invariant: the rows are in strictly ascending order.
+/// above the child's first row and is above the previous child's last row. The epoch is a counter that rises with snapshots of the tree. A
+/// node may be changed in place only in the epoch that created it, because afterwards a snapshot may share it. Invariant: the rows are in
+/// strictly ascending order.
 /// </summary>
 internal sealed class IndexNode
 {
@@ -17,7 +18,7 @@ internal sealed class IndexNode
     internal ulong Epoch;
     internal int Count;
 
-    /// <summary>The next node in the list of spare nodes.</summary>
+    /// <summary>The next node in the list of unused nodes that are kept for reuse.</summary>
     internal IndexNode? NextSpare;
 
     internal IndexNode(bool leaf, ulong epoch)
@@ -127,7 +128,7 @@ internal sealed class IndexNode
         Count = half;
     }
 
-    /// <summary>Removes the rows of a leaf whose slots are marked.</summary>
+    /// <summary>Removes from this leaf each row whose record number (slot) is true in <c>marked</c>.</summary>
     internal void RemoveMarked(ReadOnlySpan<bool> marked)
     {
         var kept = 0;

@@ -4,8 +4,8 @@ namespace Wetware.Membership.Routing;
 
 /// <summary>
 /// A B+tree of <see cref="IndexEntry"/> with cheap snapshots: a root that a reader keeps is an immutable index. A change copies the nodes
-/// that a reader may hold, one path per change at most, and edits the others in place. The epoch tells which nodes no reader has seen. The
-/// owner increases it when it hands out a root.
+/// that a reader may hold, one path per change at most, and edits the others in place. The owner increases a counter, the epoch, when it
+/// hands out a root. So no reader has seen the nodes that were created in the current epoch.
 /// </summary>
 internal struct OrderedIndex
 {
@@ -50,7 +50,8 @@ internal struct OrderedIndex
     }
 
     /// <summary>
-    /// Removes the rows whose slots are marked, in one pass. For many rows, this is much cheaper than removing them one by one.
+    /// Removes the rows whose record number (slot) is true in <c>marked</c>, in one pass. For many rows, this is much cheaper than removing
+    /// them one by one.
     /// </summary>
     internal void RemoveMarked(ReadOnlySpan<bool> marked, ulong epoch)
     {
@@ -108,7 +109,9 @@ internal struct OrderedIndex
         return node;
     }
 
-    /// <summary>Returns the node if <paramref name="epoch"/> may change it, or a copy.</summary>
+    /// <summary>
+    /// Returns the node itself if it was created in <paramref name="epoch"/>, so that no reader has it. Otherwise returns a copy.
+    /// </summary>
     private IndexNode Editable(IndexNode node, ulong epoch)
     {
         if (node.Epoch == epoch)
@@ -249,7 +252,7 @@ internal struct OrderedIndex
         node.RemoveAt(left + 1);
         if (two.Epoch == epoch)
         {
-            // Its rows were moved out of it.
+            // The rows were moved out of this node, so it can be reused.
             two.Count = 0;
             Give(two, epoch);
         }

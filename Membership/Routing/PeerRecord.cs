@@ -4,7 +4,7 @@ namespace Wetware.Membership.Routing;
 
 /// <summary>The content of a heartbeat: the peer's profile, its process, and the time for which the heartbeat is valid.</summary>
 /// <param name="Profile">The peer's profile.</param>
-/// <param name="Server">The run of the peer's process.</param>
+/// <param name="Server">The random id of this run of the peer's process.</param>
 /// <param name="Seq">
 /// The number of the heartbeat. A process starts with the current time, so that the numbers continue to increase after a restart.
 /// </param>

@@ -43,7 +43,7 @@ public sealed class Profile
     /// <summary>The peer's id as base58 text.</summary>
     public Label Name { get; }
 
-    /// <summary>The name of the machine; null if the peer does not publish it.</summary>
+    /// <summary>The host name; null if the peer does not publish it.</summary>
     public Label? Host { get; }
 
     /// <summary>The labels, each "key=value", in byte order.</summary>
@@ -62,7 +62,7 @@ public sealed class Profile
     public int SizeBytes { get; }
 
     /// <summary>Makes a profile.</summary>
-    /// <exception cref="ArgumentException">A value is not text, lacks its '=', or exceeds <see cref="Limits"/>.</exception>
+    /// <exception cref="ArgumentException">A value is not text, is a label without '=', or exceeds <see cref="Limits"/>.</exception>
     public static Profile Create(PeerId peer, string host, IReadOnlyList<string> meta, IReadOnlyList<Multiaddr> addresses)
     {
         var labels = new List<ReadOnlyMemory<byte>>(meta.Count);
@@ -115,7 +115,7 @@ public sealed class Profile
         return true;
     }
 
-    /// <summary>The same profile with another lineage.</summary>
+    /// <summary>A copy of the profile with another <c>Lineage</c>.</summary>
     public Profile With(Lineage? lineage) => new(Peer, Host, _meta, _addresses) { Lineage = lineage, Version = Version };
 
     /// <summary>The same profile with another version. A version that is not a short text is treated as absent.</summary>

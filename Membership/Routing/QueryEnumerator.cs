@@ -5,8 +5,9 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Membership.Routing;
 
 /// <summary>
-/// Enumerates an index. This is a mutable struct that contains its own path, so that enumeration does not allocate: do not copy it. It can
-/// be paused for any time, because its snapshot does not change. Only a result that is sorted by a number allocates.
+/// Enumerates an index. This is a mutable struct that contains its own path from the root of the tree, so that enumeration does not
+/// allocate: do not copy it. It can be paused for any time, because its snapshot does not change. Only a result that is sorted by a number
+/// allocates.
 /// </summary>
 public struct QueryEnumerator
 {
@@ -20,7 +21,7 @@ public struct QueryEnumerator
     private readonly bool _mayRepeat;
     private readonly Query? _filter;
 
-    /// <summary>The slots of a result whose order is not that of the index.</summary>
+    /// <summary>The record numbers (slots) of the results, if the query's order differs from that of the index.</summary>
     private readonly Queue<int>? _sorted;
     private long _left;
     private int _depth;

@@ -4,15 +4,16 @@ using Wetware.Core;
 namespace Wetware.Membership.Routing;
 
 /// <summary>
-/// The node's records of all peers: at most one per peer, indexed by peer, server, host and label. A record is removed when it has not been
-/// renewed for its TTL. Not safe for concurrent use, but any thread can read its snapshots. Time is in milliseconds of a clock that never
-/// goes back. Replacing a record by a newer one with the same content changes no index and allocates nothing.
+/// The node's records of all peers: at most one per peer, indexed by peer id, server id (the id of the peer's process run), host name and
+/// label. A record is removed when it has not been renewed for its TTL. Not safe for concurrent use, but any thread can read its snapshots.
+/// Time is in milliseconds of a clock that never goes back. Replacing a record by a newer one with the same content changes no index and
+/// allocates nothing.
 /// </summary>
 public sealed class RoutingTable
 {
     /// <summary>
-    /// Expired records are removed from the indexes in one pass if there are at least this many, and if they are a large enough share of
-    /// all.
+    /// Expired records are removed from the indexes in one pass if there are at least this many, and if they are at least
+    /// 1/<c>BulkShare</c> of all records.
     /// </summary>
     private const int BulkMin = 64;
     private const int BulkShare = 16;
@@ -133,8 +134,8 @@ public sealed class RoutingTable
     }
 
     /// <summary>
-    /// Returns an immutable copy of the current table. The table copies each part before its next change, so take one snapshot per query,
-    /// not per record.
+    /// Returns an immutable copy of the current table. After a snapshot, the table must copy each tree node that it changes, so take one
+    /// snapshot per query, not per record.
     /// </summary>
     public RoutingSnapshot Snapshot()
     {
@@ -190,7 +191,7 @@ public sealed class RoutingTable
         return record;
     }
 
-    /// <summary>Removes the expired records from the indexes. Their slots are freed when they are returned.</summary>
+    /// <summary>Removes the expired records from the indexes. Their storage slots are freed when <c>TryExpire</c> returns them.</summary>
     private bool Expire(ulong now)
     {
         while (_deadlines.TryExpire(now, out var due))
@@ -228,7 +229,7 @@ public sealed class RoutingTable
         }
 
         Invariant.Check(_freeCount + _slots.Count + _expiredCount == _used);
-        // Returned in the order in which they expired.
+        // TryExpire takes from the end, so reverse the list to return the records in the order in which they expired.
         slots.Reverse();
         return slots.Length > 0;
     }

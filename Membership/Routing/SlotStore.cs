@@ -23,7 +23,10 @@ internal struct SlotStore
     internal readonly ref readonly PeerRecord Read(int slot) =>
         ref _top!.Children[slot >> (2 * FanOutBits)]!.Children[(slot >> FanOutBits) & FanOutMask]!.Records[slot & FanOutMask];
 
-    /// <summary>The record in a slot, for a change in <paramref name="epoch"/>.</summary>
+    /// <summary>
+    /// The record in a slot, for writing. Tree nodes from before <paramref name="epoch"/> may be shared with a snapshot, so they are copied
+    /// first.
+    /// </summary>
     internal ref PeerRecord Edit(int slot, ulong epoch)
     {
         Invariant.Check((uint)slot < SlotsMax);

@@ -4,10 +4,10 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip.Broadcast;
 
 /// <summary>
-/// Sends new records to all members over a tree that builds itself (Leitão, Pereira and Rodrigues, "Epidemic Broadcast Trees", 2007).
-/// Neighbours receive records at once over eager links, and digests later over lazy ones. A node that receives a record twice makes the
-/// second link lazy. A node that receives a digest without the record requests the record, and makes that link eager again. A goodbye is
-/// sent like a record.
+/// Sends new member records (each node's signed description of itself) to all members over a tree that builds itself (Leitão, Pereira and
+/// Rodrigues, "Epidemic Broadcast Trees", 2007). Neighbours receive records at once over eager links, and later receive digests (short ids
+/// of records) over lazy ones. A node that receives a record twice makes the second link lazy. A node that receives a digest without the
+/// record requests the record, and makes that link eager again. A goodbye is the record with which a member leaves.
 /// </summary>
 internal sealed class BroadcastTree(
     GossipOptions options,
@@ -19,7 +19,8 @@ internal sealed class BroadcastTree(
 )
 {
     /// <summary>
-    /// The maximum number of announced records that a node waits for. Records beyond the limit are found later, when views are compared.
+    /// The maximum number of announced records that a node waits for. Records beyond the limit are found later, when two nodes compare
+    /// their member lists.
     /// </summary>
     private const int MissingMax = 4_096;
 
@@ -70,7 +71,10 @@ internal sealed class BroadcastTree(
         }
     }
 
-    /// <summary>Handles a neighbour's digest. Returns whether this node lacks the record.</summary>
+    /// <summary>
+    /// Handles a neighbour's digest. Returns true if this node does not have the record, which it will then request unless the record
+    /// arrives soon.
+    /// </summary>
     internal bool Announced(ulong from, Digest digest, ulong now)
     {
         if (IsHere(digest))
@@ -127,7 +131,7 @@ internal sealed class BroadcastTree(
         }
     }
 
-    /// <summary>The last record of a member, or the goodbye that removed it from the view.</summary>
+    /// <summary>The latest record of a member, or its goodbye if it has left.</summary>
     private bool TryGet(ulong tail, [NotNullWhen(true)] out SignedRecord? record) =>
         view.TryGet(tail, out record) || (tombstones.TryGet(tail, out record) && record.IsLeave);
 

@@ -1,6 +1,9 @@
 namespace Wetware.Membership.Gossip.Broadcast;
 
-/// <summary>The lazy links of the broadcast tree. A lazy link carries digests, and the records only on request.</summary>
+/// <summary>
+/// The lazy links of the gossip broadcast tree. Over a lazy link, a node sends only the ids of new records and messages, and their content
+/// on request.
+/// </summary>
 internal sealed class Links(PeerScores scores)
 {
     private readonly HashSet<ulong> _lazy = [];

@@ -1,6 +1,6 @@
 namespace Wetware.Membership.Gossip.Broadcast;
 
-/// <summary>The reasons for which a peer's score falls.</summary>
+/// <summary>The reasons for which a peer's reputation score falls in the gossip protocol.</summary>
 internal enum Offence
 {
     /// <summary>The peer forwarded data with an invalid signature. A correct peer verifies signatures before it forwards.</summary>

@@ -5,9 +5,9 @@ namespace Wetware.Membership.Gossip.Broadcast;
 
 /// <summary>
 /// The score of each peer: a number that each offence lowers, and that returns to zero with time. The link to a peer with a low score
-/// becomes lazy. Frames from a peer with a very low score are dropped until it has recovered. Only offences that are proved to come from
-/// a peer lower its score, so no peer can discredit another. Invariant: every score is between <see cref="Limits.StandingMin"/> and
-/// zero.
+/// becomes lazy: it carries only the ids of new data. Frames (gossip packets) from a peer with a very low score are dropped until it has
+/// recovered. Only offences that are proved to come from a peer lower its score, so no peer can discredit another. Invariant: every score
+/// is between <see cref="Limits.StandingMin"/> and zero.
 /// </summary>
 internal sealed class PeerScores
 {
@@ -20,7 +20,7 @@ internal sealed class PeerScores
 
     internal PeerScores(ulong now) => _now = now;
 
-    /// <summary>The number of peers with a score below zero or a frame count.</summary>
+    /// <summary>The number of peers that are tracked, because their score is below zero or they recently sent frames.</summary>
     internal int Count => _peers.Count;
 
     internal void Blame(ulong tail, Offence offence)

@@ -4,8 +4,9 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip.Broadcast;
 
 /// <summary>
-/// The recent messages, kept to forward them and to detect duplicates. Limited in number and bytes. For deleted messages, the highest
-/// number of each publisher remains, so that an old message is not taken for a new one. Invariant: the byte count is the sum of the sizes.
+/// The recent pub/sub messages, kept to forward them and to detect duplicates. Limited in number and bytes. For deleted messages, the
+/// highest number of each publisher remains, so that an old message is not mistaken for a new one. Invariant: the byte count is the sum of
+/// the sizes.
 /// </summary>
 internal sealed class SeenMessages
 {

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip.Broadcast;
 
 /// <summary>
-/// Sends the messages of topics to all members, over the same links as records. The application receives each message at most once. There
-/// is no order between publishers. If the application is too slow, the oldest messages are dropped and counted.
+/// Sends pub/sub messages to all members, over the broadcast tree that also carries membership updates. The application receives each
+/// message at most once. There is no order between publishers. If the application is too slow, the oldest messages are dropped and counted.
 /// </summary>
 internal sealed class TopicTree(GossipOptions options, Rings rings, Links links, SendQueue outbox, GossipCounters counters)
 {

@@ -3,8 +3,8 @@ namespace Wetware.Membership.Gossip.Pex;
 /// <summary>
 /// Peer sampling for a member of a cluster. The node remembers a random sample of peers, including unreachable ones, and across restarts.
 /// It contacts them from time to time, so that separated parts of a cluster find each other again after any time. A node without reachable
-/// members contacts all of them. Exchanges are sent in frames between members, as digests where possible. If the sample has room, random
-/// members are added.
+/// members contacts all of them. Two members exchange parts of their samples in gossip packets, with short ids instead of whole records
+/// where possible. If the sample has room, random members are added.
 /// </summary>
 internal sealed class MemberSampling(NodeState state, OwnRecord own)
 {
@@ -44,7 +44,7 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
         }
     }
 
-    /// <summary>Handles one half of an exchange from a member.</summary>
+    /// <summary>Handles a member's request for an exchange, or its answer to this node's request.</summary>
     internal void Receive(Frame frame)
     {
         _received.Clear();
@@ -66,7 +66,10 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
         }
     }
 
-    /// <summary>The record of a sample. If this node has a record of the peer, it uses that one, because it is verified.</summary>
+    /// <summary>
+    /// The signed record for one received entry; null if the entry is unusable. If the peer is a current member, returns this node's own
+    /// record of it, which is verified.
+    /// </summary>
     private SignedRecord? Resolve(ulong from, in Sample sample)
     {
         if (state.View.TryGet(sample.Digest.Tail, out var member))
@@ -74,7 +77,7 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
             return member;
         }
 
-        // The sender is a member. Frames from others do not get here.
+        // A non-member's record is kept only if it was sent in full and is not outdated. The sender itself must be a member.
         var isRemembered = sample.Record is not null && sample.Digest.Tail != from && !state.Tombstones.Blocks(sample.Record);
         return isRemembered ? sample.Record : null;
     }
@@ -92,7 +95,8 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
     }
 
     /// <summary>
-    /// Adds a random member at each tick while the sample has room. So the members that were known first have no advantage.
+    /// Adds a random member at each tick while the sample has room. Choosing at random keeps the sample from being biased towards the
+    /// members that were known first.
     /// </summary>
     private void Fill()
     {
@@ -124,7 +128,7 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
         }
     }
 
-    /// <summary>Introduces this node to a peer that is not a member, and requests its view.</summary>
+    /// <summary>Introduces this node to a peer that is not a member, and requests that peer's member list.</summary>
     private void Call(SignedRecord peer)
     {
         if (peer.Record.Profile.Addresses is { Length: > 0 } addresses)

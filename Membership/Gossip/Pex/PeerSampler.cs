@@ -4,15 +4,15 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip.Pex;
 
 /// <summary>
-/// The peer-sampling service of one node, without I/O. From time to time, it exchanges a few records with a peer of its sample. The result
-/// is a random sample of all peers. Each side chooses its records before it adds those of the other. All input must have been
-/// authenticated. At most one exchange that this node started is open at a time.
+/// The peer-sampling service of one node, without I/O. From time to time, it exchanges a few records (peers' signed descriptions of
+/// themselves) with a peer of its sample. The result is a random sample of all peers. Each side chooses its records before it adds those of
+/// the other. All input must have been authenticated. At most one exchange that this node started is open at a time.
 /// </summary>
 internal sealed class PeerSampler
 {
     /// <summary>
-    /// How many times more often than the usual interval a peer may start exchanges. A request that arrives sooner counts as a
-    /// retransmission.
+    /// The shortest usual interval, divided by this, is the least time between two exchanges that one peer starts. A request that arrives
+    /// sooner is treated as a retransmission.
     /// </summary>
     private const int HasteMax = 4;
 
@@ -42,7 +42,7 @@ internal sealed class PeerSampler
 
     private ulong RestMs => (ulong)(_options.IntervalMs / 2 / HasteMax);
 
-    /// <summary>Whether an exchange is due, and with which peer. Exchanges are frequent until the first answer.</summary>
+    /// <summary>Whether an exchange is due, and with which peer. Until the first answer arrives, exchanges start more often.</summary>
     internal bool TryBegin(ulong now, ref Prng prng, [NotNullWhen(true)] out SignedRecord? partner)
     {
         partner = null;
@@ -150,7 +150,9 @@ internal sealed class PeerSampler
         _hasMixed = true;
     }
 
-    /// <summary>Whether the records are valid: at most half a view, and only the sender's own record has age zero.</summary>
+    /// <summary>
+    /// Whether the records are valid: at most half the size of a sample, and only the sender's own record has a hop count of zero.
+    /// </summary>
     private bool IsHonest(ulong from, List<PexEntry> given)
     {
         if (given.Count > _options.ExchangeMax)

@@ -1,6 +1,6 @@
 namespace Wetware.Membership.Gossip.Pex;
 
-/// <summary>A record in a sample of the cluster.</summary>
+/// <summary>One entry in a node's random sample of the cluster's peers.</summary>
 /// <param name="Record">The peer's signed record.</param>
 /// <param name="Hop">
 /// The age of the record: how many exchanges it went through since its peer sent it. Zero only if it comes from its peer directly.

@@ -1,7 +1,8 @@
 namespace Wetware.Membership.Gossip.Pex;
 
 /// <summary>
-/// The sizes and times of the peer-sampling service. All members of a cluster should use the same values. Times are in milliseconds.
+/// The sizes and times of the peer-sampling service. Each node keeps a random sample of peers' records, and regularly exchanges some with
+/// another node. All members of a cluster should use the same values. Times are in milliseconds.
 /// </summary>
 public sealed record PexOptions
 {
@@ -12,13 +13,14 @@ public sealed record PexOptions
     public int View { get; init; } = 32;
 
     /// <summary>
-    /// How many records a node sends in an exchange, besides its own. When the sample is full, they are removed first: they are swapped,
-    /// not copied.
+    /// How many records a node sends in an exchange, besides its own. When the sample is full, the sent records are removed first, so they
+    /// are swapped rather than copied.
     /// </summary>
     public int Swap { get; init; } = 10;
 
     /// <summary>
-    /// This many of the oldest records are protected from removal, because they keep unreachable peers known. They are sent last.
+    /// This many of the oldest records are protected from removal, so that unreachable peers stay known. They are sent only if there are
+    /// too few others.
     /// </summary>
     public int Protect { get; init; } = 5;
 

@@ -12,7 +12,7 @@ namespace Wetware.Membership.Gossip.Pex;
 /// </summary>
 internal sealed class PexView(PexOptions options, ulong self)
 {
-    /// <summary>The largest age. The limit prevents an overflow.</summary>
+    /// <summary>The largest age of a record, which counts the exchanges that it went through. The limit prevents an overflow.</summary>
     internal const ulong HopMax = 1 << 20;
 
     private readonly List<PexEntry> _entries = [];
@@ -32,7 +32,7 @@ internal sealed class PexView(PexOptions options, ulong self)
     /// </summary>
     internal bool TryAdd(in PexEntry entry) => (_entries.Count < options.View || Contains(entry.Record.Tail)) && Take(in entry);
 
-    /// <summary>Replaces a peer's record by a newer one, if the sample contains the peer. Its age is then zero.</summary>
+    /// <summary>Replaces a peer's record by a newer one, if the sample contains the peer. Its age is then at most one.</summary>
     internal void Update(SignedRecord record)
     {
         var at = IndexOf(record.Tail);

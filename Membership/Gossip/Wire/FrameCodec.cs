@@ -5,7 +5,8 @@ using Wetware.Membership.Gossip.Pex;
 namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
-/// Converts frames to packed Cap'n Proto and back. Records and messages stay sealed. The caller opens only those that are new.
+/// Converts frames (gossip packets) to packed Cap'n Proto and back. The member records and pub/sub messages in them stay signed ("sealed")
+/// bytes. The caller verifies only those that are new.
 /// </summary>
 internal sealed class FrameCodec : IDisposable
 {
@@ -244,7 +245,7 @@ internal sealed class FrameCodec : IDisposable
         for (var i = 0; i < Bounded(list.Count); i++)
         {
             var word = list[i];
-            // A kind from a later version is ignored.
+            // Ignore a statement whose kind comes from a later version.
             if (word.Kind <= Generated.Word.Kind.Buried)
             {
                 words.Add(new Word((WordKind)word.Kind, word.Subject, word.Seq, word.Age));

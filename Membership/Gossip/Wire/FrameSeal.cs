@@ -6,13 +6,13 @@ using Wetware.Core.Identity;
 namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
-/// Encrypts and authenticates frames, each for one receiver. Two members derive their shared secret from their session keys, which their
-/// signed records carry and which are rotated periodically. An introduction is a frame to a member that may not know the sender: it carries
-/// the sender's session key, and is encrypted for the receiver's identity key.
+/// Encrypts and authenticates ("seals") frames, which are gossip packets, each for one receiver. Two members derive their shared secret
+/// from their session keys, which their signed records carry and which are rotated periodically. An introduction is a frame to a member
+/// that may not know the sender: it carries the sender's session key, and is encrypted for the receiver's identity key.
 /// </summary>
 internal sealed class FrameSeal : IDisposable
 {
-    /// <summary>The length of a tag, in bytes: 128 bits.</summary>
+    /// <summary>The length of the authentication tag, in bytes: 128 bits.</summary>
     internal const int TagBytes = 16;
 
     /// <summary>The size in bytes of a public session key and its one-byte number.</summary>
@@ -39,7 +39,7 @@ internal sealed class FrameSeal : IDisposable
 
     /// <param name="key">This peer's identity; stays the caller's.</param>
     /// <param name="ns">The cluster's name, which secrets depend on.</param>
-    /// <param name="server">This start of the peer.</param>
+    /// <param name="server">The random id of this run of the peer's process.</param>
     internal FrameSeal(PeerKey key, string ns, ServerId server)
     {
         (_key, _self, _purpose) = (key, key.Peer.Tail, Encoding.UTF8.GetBytes("ww-frame/" + ns));
@@ -66,12 +66,12 @@ internal sealed class FrameSeal : IDisposable
         }
     }
 
-    /// <summary>Seals a frame; false if the member's keys cannot agree on a secret.</summary>
+    /// <summary>Seals a frame; false if key agreement with the receiver fails.</summary>
     /// <param name="to">The receiver.</param>
     /// <param name="introduces">Whether the frame has this peer's record, since the receiver may not know it.</param>
     /// <param name="plain">The frame.</param>
     /// <param name="now">The present, in milliseconds.</param>
-    /// <param name="output">Empty.</param>
+    /// <param name="output">Receives the sealed frame. Must be empty.</param>
     internal bool TrySeal(SignedRecord to, bool introduces, ReadOnlySpan<byte> plain, ulong now, ArrayBufferWriter<byte> output)
     {
         Invariant.Check(output.WrittenCount == 0);
@@ -139,7 +139,7 @@ internal sealed class FrameSeal : IDisposable
 
     /// <summary>
     /// The numbers of the session keys for a frame to a member: the newest ones or, for a while after a rotation, the pair that was in use
-    /// before it.
+    /// before the rotation.
     /// </summary>
     private (byte Mine, byte Theirs) KeysFor(SignedRecord to, ulong now)
     {

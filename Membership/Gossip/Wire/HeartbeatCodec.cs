@@ -10,7 +10,9 @@ using Wetware.Membership.Routing;
 
 namespace Wetware.Membership.Gossip.Wire;
 
-/// <summary>Converts a record to a sealed heartbeat and back. The signature covers the namespace.</summary>
+/// <summary>
+/// Converts a member's record to a heartbeat, which is its signed ("sealed") wire form, and back. The signature covers the cluster's name.
+/// </summary>
 /// <param name="ns">The cluster's name.</param>
 /// <param name="admission">Decides which peers' records are accepted; null for all.</param>
 internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : IDisposable

@@ -6,7 +6,7 @@ using Wetware.Core.Identity;
 
 namespace Wetware.Membership.Gossip.Wire;
 
-/// <summary>Converts a message of a topic to its sealed form and back. The signature covers the namespace.</summary>
+/// <summary>Converts a pub/sub message to its signed ("sealed") form and back. The signature covers the cluster's name.</summary>
 internal sealed class MessageCodec(string ns) : IDisposable
 {
     private static readonly ReaderLimits s_limits = new()

@@ -7,7 +7,10 @@ using Wetware.Membership.Gossip.Pex;
 
 namespace Wetware.Membership.Gossip.Wire;
 
-/// <summary>Encodes a sample of peers as a file, and decodes it (Node/Protocol/schemas/pex.capnp). The records stay sealed.</summary>
+/// <summary>
+/// Encodes the peers that a node remembers across restarts (its sample) as a file, and decodes it (Node/Protocol/schemas/pex.capnp). The
+/// peers' records stay signed bytes, and are not verified here.
+/// </summary>
 internal static class PexCodec
 {
     private const int HeaderBytes = 12;

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
-/// Detects repeated frames by their numbers. It stores the highest number and a bitmap of those shortly below it (as in RFC 4303, section
-/// 3.4.3). Lower numbers count as repetitions.
+/// Detects replayed packets by their sequence numbers. It stores the highest number and a bitmap of those shortly below it (as in RFC 4303,
+/// section 3.4.3). Lower numbers count as repetitions.
 /// </summary>
 internal struct ReplayWindow
 {
@@ -20,7 +20,7 @@ internal struct ReplayWindow
     {
         if (number > _highest)
         {
-            // The window moves over numbers that have not arrived yet.
+            // The window advances. Clear the bits of the skipped numbers, which may still arrive.
             var steps = Math.Min(number - _highest, Width);
             for (var i = 1UL; i <= steps; i++)
             {

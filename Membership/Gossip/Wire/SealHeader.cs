@@ -5,17 +5,20 @@ using Wetware.Core.Multiformats;
 
 namespace Wetware.Membership.Gossip.Wire;
 
-/// <summary>The readable part of a frame: its sender, the keys and its number. It is authenticated, but not encrypted.</summary>
+/// <summary>
+/// The plain-text header of a frame (gossip packet): its sender, the keys and its number. It is authenticated, but not encrypted.
+/// </summary>
 internal readonly ref struct SealHeader
 {
     /// <summary>The kind of an unencrypted frame. It is allowed only on connections, which have their own security.</summary>
     internal const byte Open = 1;
 
-    /// <summary>Sealed with the session keys of both peers.</summary>
+    /// <summary>The kind of a frame that is encrypted ("sealed") with the session keys of both peers.</summary>
     internal const byte Sealed = 2;
 
     /// <summary>
-    /// Sealed with the sender's session key, which it carries, and the receiver's identity: for receivers that may not know the sender.
+    /// The kind of a frame for a receiver that may not know the sender. It is encrypted with the sender's session key, which it carries,
+    /// and the receiver's identity key.
     /// </summary>
     internal const byte Introducing = 3;
 

@@ -1,13 +1,15 @@
 namespace Wetware.Membership.Gossip.Wire;
 
-/// <summary>The sealed parts of a frame, as slices of the frame. They have not been opened.</summary>
+/// <summary>
+/// The signed records and messages in a gossip packet, as slices of that packet. Their signatures have not been verified.
+/// </summary>
 internal sealed class SealedParts
 {
     internal List<ReadOnlyMemory<byte>> Records { get; } = [];
 
     internal List<ReadOnlyMemory<byte>> Messages { get; } = [];
 
-    /// <summary>One entry per sample; empty if only its digest was sent.</summary>
+    /// <summary>One entry per record of a peer exchange; empty if only the record's id was sent.</summary>
     internal List<ReadOnlyMemory<byte>> Samples { get; } = [];
 
     internal void Clear()

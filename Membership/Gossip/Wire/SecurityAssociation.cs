@@ -6,10 +6,10 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
-/// One peer's state for encrypted frames to and from another: the secret derived from one key of each peer, and the replay window. Owns its
-/// cipher.
+/// One peer's state for encrypted frames (gossip packets) to and from another: the secret derived from one key of each peer, and the replay
+/// window. Owns its cipher.
 /// </summary>
-/// <param name="theirs">The other peer's session key; empty if its identity was used.</param>
+/// <param name="theirs">The other peer's session key; empty if its identity key was used.</param>
 /// <param name="secret">32 bytes.</param>
 internal sealed class SecurityAssociation(byte[] theirs, byte[] secret) : IDisposable
 {
@@ -24,7 +24,8 @@ internal sealed class SecurityAssociation(byte[] theirs, byte[] secret) : IDispo
     /// <summary>Encrypts a frame behind its header.</summary>
     /// <param name="number">Never used before with this secret by this peer.</param>
     /// <param name="isUpper">
-    /// Whether the sender's short name is the higher one. It is part of the nonce, so the two directions never use the same nonce.
+    /// Whether the sender has the higher id of the two peers, by the last 64 bits. It is part of the nonce, so the two directions never use
+    /// the same nonce.
     /// </param>
     /// <param name="plain">The frame.</param>
     /// <param name="output">Holds the header.</param>

@@ -5,8 +5,9 @@ namespace Wetware.Raft.Log.Format;
 
 /// <summary>
 /// The first sector of a segment, synced before the segment is used. Little-endian: magic 8, checksum 4, version 4, number 8, incarnation
-/// 8. The checksum covers everything after it. A segment below the full size continues with its size 4 and a checksum of that 4; in
-/// others, these are zeros. From <see cref="SealFormatMin"/> on, a seal 8 follows once a later segment has a batch on disk.
+/// 8. The checksum covers everything after it. A segment below the full size continues with its size 4 and a checksum of that 4; in others,
+/// these are zeros. From <see cref="SealFormatMin"/> on, a seal 8 follows once a later segment has a batch on disk. The seal marks the
+/// segment as not being the last one. The incarnation is a random number that identifies the data folder.
 /// </summary>
 internal static class SegmentHeader
 {
