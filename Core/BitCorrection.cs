@@ -11,9 +11,11 @@ internal static class BitCorrection
 {
     private const uint Polynomial = 0x82F63B78;
 
-    /// <param name="stored">The checksum, and the bytes that it covers.</param>
+    /// <param name="stored">
+    /// The stored checksum in four bytes, little-endian, followed by the bytes that it covers. It is corrected in place.
+    /// </param>
     /// <param name="seed">The value from which the checksum starts.</param>
-    /// <returns>The position of the corrected byte; null if the data is sound, or has more damage.</returns>
+    /// <returns>The position of the corrected byte; null if the checksum already matches, or if more than one bit is damaged.</returns>
     public static int? Correct(Span<byte> stored, uint seed)
     {
         var syndrome = BinaryPrimitives.ReadUInt32LittleEndian(stored) ^ Crc32C.Append(seed, stored[4..]);

@@ -26,7 +26,10 @@ internal static class ByteArrays
     /// <summary>The bytes of the large arrays that are kept now.</summary>
     public static long KeptBytes => Volatile.Read(ref s_keptBytes);
 
-    /// <summary>An array of undefined content that is at least so long. Return it, or leave it to the garbage collector.</summary>
+    /// <summary>
+    /// Returns an array of undefined content with at least <c>length</c> bytes. Return it to the pool, or leave it to the garbage
+    /// collector.
+    /// </summary>
     public static byte[] Rent(int length)
     {
         if (length <= SmallArrays.BytesMax)

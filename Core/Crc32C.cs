@@ -16,8 +16,8 @@ public static class Crc32C
     public const uint Empty = 0;
 
     /// <summary>
-    /// The length of a lane. The CRC instruction takes three cycles, but a new one can start in each cycle, so three lanes are processed at
-    /// once.
+    /// The length of a lane: one of three adjacent blocks whose checksums are computed together and then combined. The CRC instruction
+    /// takes three cycles, but a new one can start in each cycle.
     /// </summary>
     private const int LaneBytes = 512;
 
@@ -62,7 +62,7 @@ public static class Crc32C
         return ~crc;
     }
 
-    /// <summary>The checksum of two sequences of bytes one after another, from the checksum of each.</summary>
+    /// <summary>The checksum of two concatenated sequences of bytes, computed from their separate checksums.</summary>
     /// <param name="first">The checksum of the first sequence.</param>
     /// <param name="second">The checksum of the second one.</param>
     /// <param name="secondBytes">The length of the second one.</param>
@@ -78,7 +78,7 @@ public static class Crc32C
         return first ^ second;
     }
 
-    /// <summary>Multiplies two polynomials modulo that of the checksum.</summary>
+    /// <summary>Multiplies two polynomials modulo the CRC-32C polynomial.</summary>
     private static uint Multiply(uint left, uint right)
     {
         const uint polynomial = 0x82F6_3B78;

@@ -8,7 +8,8 @@ namespace Wetware.Core;
 /// <param name="Value">The value, in the unit that the name states.</param>
 public readonly record struct ExceededLimit(string Name, long Value)
 {
-    // A name, or an expression that ends with one. Limits are checked on hot paths, so the name is cut out only when it is read.
+    // The name, or a C# expression such as "Limits.BytesMax" in which the name begins at _start. Limits are checked on hot paths, so the
+    // substring is only created when the name is read.
     private readonly string _text = Name;
     private readonly int _start;
 
@@ -22,7 +23,7 @@ public readonly record struct ExceededLimit(string Name, long Value)
         init => (_text, _start) = (value, 0);
     }
 
-    /// <summary>The limit that a constant or an option holds.</summary>
+    /// <summary>Creates a limit from a constant or an option, with the name that it has in the caller's source code.</summary>
     /// <param name="value">The constant or the option itself, whose name is taken.</param>
     /// <param name="expression">Filled in by the compiler.</param>
     public static ExceededLimit Of(long value, [CallerArgumentExpression(nameof(value))] string expression = "") =>

@@ -15,13 +15,15 @@ public enum FailureReason
     /// <summary>It is unknown whether the operation took effect.</summary>
     OutcomeUnknown,
 
-    /// <summary>The session does not hold the capability that the operation requires, or the login was refused.</summary>
+    /// <summary>The client's session lacks the permission (the capability) that the operation requires, or the login was refused.</summary>
     Denied,
 
     /// <summary>Part of the request exceeds a limit on size. <see cref="WetwareException.Limit"/> names the limit.</summary>
     TooLarge,
 
-    /// <summary>A limit on what exists at the same time was reached. Try again when some of it is gone.</summary>
+    /// <summary>
+    /// A limit on a resource in use, such as a number of objects or bytes, was reached. Try again when some of it has been freed.
+    /// </summary>
     Exhausted,
 
     /// <summary>The request names something that does not exist.</summary>

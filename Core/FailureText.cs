@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace Wetware.Core;
 
 /// <summary>
-/// A failure as text with its reason and limit, for other processes: <c>NotFound: there is no crawl 5</c> or
+/// Encodes a failure with its reason and limit as text, to pass it to another process: <c>NotFound: there is no crawl 5</c> or
 /// <c>TooLarge(PayloadBytesMax=262144): a message's payload is ...</c>. It is also readable for people.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -17,7 +17,9 @@ public static partial class FailureText
             ? string.Create(CultureInfo.InvariantCulture, $"{reason}({some.Name}={some.Value}): {message}")
             : $"{reason}: {message}";
 
-    /// <summary>Reads a failure; false if the text names no reason, as the texts of other programs do.</summary>
+    /// <summary>
+    /// Parses a failure. Returns false if the text does not start with a reason, as with an error from another implementation.
+    /// </summary>
     public static bool TryRead(string text, out FailureReason reason, out ExceededLimit? limit, out string message)
     {
         (reason, limit, message) = (FailureReason.Failed, null, text);

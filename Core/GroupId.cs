@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Wetware.Core;
 
-/// <summary>One of the Raft groups that share a log and a connection.</summary>
-/// <param name="Value">The bare number.</param>
+/// <summary>Identifies one of a cluster's Raft groups. The groups on a node share its write-ahead log and its connections.</summary>
+/// <param name="Value">The numeric id.</param>
 public readonly record struct GroupId(ulong Value) : IComparable<GroupId>
 {
     /// <inheritdoc/>

@@ -9,7 +9,9 @@ namespace Wetware.Core;
 /// </summary>
 internal sealed class HeapRoom
 {
-    /// <summary>Free bytes below which the heap is tight. It is twice what all pools can keep.</summary>
+    /// <summary>
+    /// The heap counts as near its limit ("tight") when it has fewer free bytes than this. It is twice what all pools can keep.
+    /// </summary>
     public const long FreeBytesMin = 256L << 20;
 
     private readonly Func<long> _freeBytes;
@@ -22,7 +24,8 @@ internal sealed class HeapRoom
     {
         (_freeBytes, _trim, _isTight) = (freeBytes, trim, freeBytes() < FreeBytesMin);
 
-        // An object that revives itself would keep a collectible assembly loaded.
+        // Do not watch collections in a collectible assembly: the watcher re-registers its finalizer for ever, which would keep the
+        // assembly loaded.
         _ = typeof(HeapRoom).IsCollectible ? null : new CollectionWatch(new WeakGCHandle<HeapRoom>(this));
     }
 

@@ -10,11 +10,11 @@ namespace Wetware.Core;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPartWriter : IBufferWriter<byte>
 {
-    /// <summary>Appends a part without copying it.</summary>
-    /// <returns>False if the part belongs to another store. Then nothing was appended.</returns>
+    /// <summary>Appends a reference to a part that is already stored, without copying its bytes.</summary>
+    /// <returns>False if the part was stored somewhere that this writer cannot refer to. Then nothing was appended.</returns>
     bool TryRefer(IStoredBytes part);
 
     /// <summary>Appends bytes as a new part.</summary>
-    /// <returns>The part, which stays until the caller disposes of it.</returns>
+    /// <returns>The stored part, which remains valid until the caller disposes of it.</returns>
     IStoredBytes WritePart(ReadOnlySpan<byte> bytes);
 }

@@ -9,14 +9,16 @@ public interface IStoredBytes : IDisposable
     /// <summary>The number of bytes.</summary>
     long Length { get; }
 
-    /// <summary>Whether a read by anyone has found them damaged or missing.</summary>
+    /// <summary>Whether any earlier read has found the bytes damaged or missing.</summary>
     bool IsDamaged => false;
 
     /// <summary>Reads exactly as many bytes as <paramref name="destination"/> has room for.</summary>
     /// <exception cref="IOException">They cannot be read, or are damaged.</exception>
     void Read(long position, Span<byte> destination);
 
-    /// <summary>Reads like <see cref="Read"/> if that needs no disk. Returns whether it has filled the destination.</summary>
+    /// <summary>
+    /// Reads like <see cref="Read"/>, but only if that needs no disk access. Returns whether it has filled the destination.
+    /// </summary>
     bool TryReadCached(long position, Span<byte> destination) => false;
 
     /// <summary>Reads like <see cref="Read"/>, but compares no checksum. For a caller that can verify a range by itself.</summary>
@@ -28,7 +30,9 @@ public interface IStoredBytes : IDisposable
         return true;
     }
 
-    /// <summary>Opens the part that starts at a position, if an <see cref="IPartWriter"/> has stored it on its own.</summary>
-    /// <returns>The part, which stays until the caller disposes of it; null if no part starts there.</returns>
+    /// <summary>
+    /// Opens the part (a range that an <see cref="IPartWriter"/> has stored as a separate file) that starts at a position.
+    /// </summary>
+    /// <returns>The part, which remains valid until the caller disposes of it; null if no part starts there.</returns>
     IStoredBytes? OpenPart(long position) => null;
 }

@@ -6,8 +6,8 @@ namespace Wetware.Core;
 
 /// <summary>
 /// Checks conditions that hold in every correct program. The checks are active in release builds: they stop a faulty program before it
-/// stores or sends a wrong result. Failures that a correct program can meet (bad input, a full disk, a dead peer) are results or exceptions
-/// of their own, not invariants.
+/// stores or sends a wrong result. Do not use it for failures that a correct program can meet (bad input, a full disk, a dead peer): report
+/// those as results or with their own exceptions.
 /// </summary>
 public static class Invariant
 {

@@ -11,18 +11,26 @@ public enum Kinship
     /// <summary>Both are the same cluster, or one of them has no data yet.</summary>
     Same,
 
-    /// <summary>No client has written to the other cluster, so it gives way to this one.</summary>
+    /// <summary>
+    /// This cluster continues, and the other one is abandoned. No client has written to the other cluster, and this one either has been
+    /// written to or has the lower id.
+    /// </summary>
     Prevails,
 
-    /// <summary>This cluster was recovered from the other one, and continues instead of it.</summary>
+    /// <summary>This cluster was recovered from the other one, and replaces it.</summary>
     Successor,
 
-    /// <summary>No client has written to this cluster, so it gives way to the other one.</summary>
+    /// <summary>
+    /// The other cluster continues, and this one is abandoned. No client has written to this cluster, and the other one either has been
+    /// written to or has the lower id.
+    /// </summary>
     Yields,
 
-    /// <summary>The other cluster was recovered from this one, and continues instead of it.</summary>
+    /// <summary>The other cluster was recovered from this one, and replaces it.</summary>
     Predecessor,
 
-    /// <summary>Both hold data that the other one lacks. Only a person can decide.</summary>
+    /// <summary>
+    /// Clients have written to both clusters, and neither was recovered from the other. An operator must decide which one continues.
+    /// </summary>
     Rival,
 }

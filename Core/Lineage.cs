@@ -6,7 +6,8 @@ namespace Wetware.Core;
 
 /// <summary>
 /// Identifies the cluster from which a node's replicated data comes. A cluster gets a random id when it is founded, and a new one when it
-/// is recovered from a survivor's data. So when nodes of two clusters meet, their lineages alone decide which cluster continues. Immutable.
+/// is recovered from the data of a surviving node. So when nodes of two clusters meet, their lineages alone decide which cluster continues.
+/// Immutable.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Lineage : IEquatable<Lineage>
@@ -22,7 +23,7 @@ public sealed class Lineage : IEquatable<Lineage>
         Invariant.Check(!Ids.Contains(0UL) && (!isWritten || Ids.Length > 0));
     }
 
-    /// <summary>A node with an empty data folder.</summary>
+    /// <summary>The lineage of a node with an empty data folder.</summary>
     public static Lineage None { get; } = new([], isWritten: false);
 
     /// <summary>The id of the cluster, then those of the clusters from which it was recovered, the latest first.</summary>
@@ -35,7 +36,8 @@ public sealed class Lineage : IEquatable<Lineage>
     public ulong Id => Ids.IsEmpty ? 0 : Ids[0];
 
     /// <summary>
-    /// Decides which of two clusters continues when their nodes meet. Both sides come to the same result, each from its own view.
+    /// Decides which of two clusters continues when their nodes meet. The two sides get matching results, such as Successor and
+    /// Predecessor.
     /// </summary>
     public Kinship To(Lineage other)
     {

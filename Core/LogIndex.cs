@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Wetware.Core;
 
 /// <summary>The position of an entry in a Raft log. The first entry has index 1.</summary>
-/// <param name="Value">The bare number.</param>
+/// <param name="Value">The index as a number.</param>
 public readonly record struct LogIndex(ulong Value) : IComparable<LogIndex>
 {
     /// <summary>The position before the first entry.</summary>

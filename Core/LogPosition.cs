@@ -1,8 +1,8 @@
 namespace Wetware.Core;
 
-/// <summary>Where some bytes lie in the write-ahead log of this node. The default value stands for nowhere.</summary>
-/// <param name="Segment">The number of the segment, from 1 on.</param>
-/// <param name="Offset">The offset in its file.</param>
+/// <summary>The position of some bytes in the write-ahead log of this node. The default value means that the position is unknown.</summary>
+/// <param name="Segment">The number of the log's segment file, from 1 on.</param>
+/// <param name="Offset">The byte offset in that file.</param>
 internal readonly record struct LogPosition(ulong Segment, int Offset)
 {
     public bool IsKnown => Segment != 0;

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Wetware.Core;
 
 /// <summary>A member of a Raft group. Zero means no member.</summary>
-/// <param name="Value">The bare number.</param>
+/// <param name="Value">The numeric id.</param>
 public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
 {
     /// <summary>No member.</summary>
@@ -12,11 +12,16 @@ public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
     /// <inheritdoc/>
     public int CompareTo(NodeId other) => Value.CompareTo(other.Value);
 
-    /// <summary>The <see cref="NodeName"/> of its node. A number of up to 32 bits is printed in hexadecimal, as etcd does.</summary>
+    /// <summary>
+    /// The id as text. An id of more than 32 bits prints as the <see cref="NodeName"/> of its node. A smaller one prints in hexadecimal, as
+    /// in etcd.
+    /// </summary>
     public override string ToString() =>
         Value > uint.MaxValue ? NodeName.Format(Value >> (64 - NodeName.Bits)) : Value.ToString("x", CultureInfo.InvariantCulture);
 
-    /// <summary>The whole number as sixteen hexadecimal digits. It tells two data folders of one node apart.</summary>
+    /// <summary>
+    /// The whole id as sixteen hexadecimal digits. Unlike the short name, it differs between two data folders of the same node.
+    /// </summary>
     public string ToFullString() => Value.ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>Orders by number.</summary>

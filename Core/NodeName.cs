@@ -3,8 +3,9 @@ using System.Globalization;
 namespace Wetware.Core;
 
 /// <summary>
-/// The short name by which commands, logs and metrics show a node: the last five bytes of its peer id, as ten hexadecimal digits. Its
-/// member number starts with the same bytes. The name lasts as long as the node's key. It is for people, and proves no identity.
+/// The short name by which commands, logs and metrics show a node: the last five bytes of its peer id, as ten hexadecimal digits. The
+/// node's Raft id (its NodeId) starts with the same bytes. The name lasts as long as the node's key. It is for people, and proves no
+/// identity.
 /// </summary>
 public static class NodeName
 {

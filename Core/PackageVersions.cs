@@ -4,8 +4,9 @@ using System.Runtime.Loader;
 namespace Wetware.Core;
 
 /// <summary>
-/// Checks that all Wetware assemblies of the application have one version. They share internals and the cluster level, so a mix could
-/// found a cluster at a level that its code lacks.
+/// Checks that all Wetware assemblies of the application have one version. They share internals and the cluster level (the version of the
+/// replicated behaviour and data format). With mixed versions, a node could create a cluster at a level that some of its assemblies do not
+/// implement.
 /// </summary>
 /// <remarks>
 /// Packages up to 0.6.3 accept any later version of their dependencies, and have no check of their own. Every package depends on Core, so
@@ -84,7 +85,8 @@ internal static class PackageVersions
         var context = AssemblyLoadContext.GetLoadContext(typeof(PackageVersions).Assembly) ?? AssemblyLoadContext.Default;
         var names = Names;
 
-        // A bundled program such as ww has one version by construction. It skips this, which would load its web server without need.
+        // Skip the loading in a bundled program such as ww, which has only one version by construction. It would load ww's web server
+        // without need.
         if (context == AssemblyLoadContext.Default && !(AppContext.TryGetSwitch("Wetware.IsBundled", out var isBundled) && isBundled))
         {
             LoadReferenced(names);
@@ -108,8 +110,8 @@ internal static class PackageVersions
     }
 
     /// <summary>
-    /// Loads the packages that the application has not used yet. With Native AOT, all are loaded already. A single-file application lists
-    /// none, so only those that it has used are checked.
+    /// Loads the packages that the application has not used yet. With Native AOT, all are loaded already. A single-file application has no
+    /// list of its assembly files, so only those that it has used are checked.
     /// </summary>
     private static void LoadReferenced(IReadOnlyList<string> names)
     {

@@ -44,7 +44,7 @@ public readonly struct PeerId : IEquatable<PeerId>, IComparable<PeerId>, ISpanFo
     /// <summary>The length of the multihash in bytes; 0 for <see cref="None"/>.</summary>
     public int Length => _block[0];
 
-    /// <summary>The multihash. The span refers to this variable.</summary>
+    /// <summary>The multihash. The span points into this struct, so it is valid only as long as the variable that holds the id.</summary>
     [UnscopedRef]
     public ReadOnlySpan<byte> Bytes => ((ReadOnlySpan<byte>)_block).Slice(1, _block[0]);
 
@@ -129,7 +129,8 @@ public readonly struct PeerId : IEquatable<PeerId>, IComparable<PeerId>, ISpanFo
     /// <inheritdoc/>
     public override int GetHashCode()
     {
-        // The tail is enough for hashed keys. The middle distributes the others.
+        // For ids that are hashes, the last bytes are random enough. Bytes from the middle are mixed in to spread the ids that contain an
+        // unhashed key.
         var middle = Unsafe.ReadUnaligned<ulong>(ref Unsafe.AsRef(in _block[16]));
         return (Tail ^ (middle * 0x9E3779B97F4A7C15)).GetHashCode();
     }

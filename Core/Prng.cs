@@ -6,9 +6,8 @@ namespace Wetware.Core;
 
 /// <summary>
 /// A seeded pseudo-random number generator: xoshiro256** with a state from splitmix64 (Blackman and Vigna, "Scrambled linear pseudorandom
-/// number generators", 2021). A seed gives the same sequence on every machine and in every release. This is a mutable struct: keep it in a
-/// field and pass it by reference. Do not use it for secrets.
-/// Invariant: the state is not zero, or every number would be.
+/// number generators", 2021). A seed gives the same sequence on every platform and in every release. This is a mutable struct: keep it in a
+/// field and pass it by reference. Do not use it for secrets. Invariant: the state is not all zero, because it would then yield only zeros.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public struct Prng

@@ -3,9 +3,10 @@ using System.Globalization;
 namespace Wetware.Core;
 
 /// <summary>
-/// Identifies one run of a peer's process. Of two runs with the same key, the later one has the higher number, if their clocks are right.
+/// Identifies one run of a peer's process. Of two runs with the same key, the one that started in a later second has the higher number, if
+/// the clock is right.
 /// </summary>
-/// <param name="Value">The bare number.</param>
+/// <param name="Value">The numeric id.</param>
 public readonly record struct ServerId(ulong Value) : IComparable<ServerId>
 {
     private const int RandomBits = 30;

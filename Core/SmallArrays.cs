@@ -29,7 +29,7 @@ internal static class SmallArrays
     [ThreadStatic]
     private static byte[]?[]? t_own;
 
-    /// <summary>An array of undefined content that is at least so long.</summary>
+    /// <summary>Returns an array of undefined content with at least <c>length</c> bytes.</summary>
     public static byte[] Rent(int length)
     {
         if (length == 0)
@@ -65,7 +65,7 @@ internal static class SmallArrays
         own[size] = array;
     }
 
-    /// <summary>Leaves the arrays that no thread keeps to the garbage collector.</summary>
+    /// <summary>Releases the shared arrays to the garbage collector. Each thread keeps its own.</summary>
     public static void Clear()
     {
         foreach (var shelf in s_shelves)

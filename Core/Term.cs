@@ -5,7 +5,7 @@ namespace Wetware.Core;
 /// <summary>
 /// A Raft term: a logical clock that numbers elections (Ongaro 2014, section 3.3). Zero is the time before the first election.
 /// </summary>
-/// <param name="Value">The bare number.</param>
+/// <param name="Value">The term as a number.</param>
 public readonly record struct Term(ulong Value) : IComparable<Term>
 {
     /// <summary>The time before the first election.</summary>

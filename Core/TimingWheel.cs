@@ -4,10 +4,10 @@ using System.Numerics;
 namespace Wetware.Core;
 
 /// <summary>
-/// Keeps deadlines for ids, which count from zero, in hierarchical timing wheels (Varghese and Lauck 1987, scheme 7). Setting, moving,
-/// cancelling and expiring a deadline take constant time. Time is a tick count that the owner advances. When a deadline moves to a later
-/// time, the id stays in its slot until the earlier deadline.
-/// Invariant: every id is in at most one slot, and its slot is not later than its deadline.
+/// Keeps a deadline for each of many small, non-negative integer ids, in hierarchical timing wheels (Varghese and Lauck 1987, scheme 7).
+/// Setting, moving, cancelling and expiring a deadline take constant time. Time is a tick count that the owner advances. When a deadline
+/// moves to a later time, the id stays in its slot until the earlier deadline. Invariant: every id is in at most one slot, and its slot is
+/// not later than its deadline.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TimingWheel

@@ -33,7 +33,7 @@ public class WetwareException : Exception
     /// <summary>Whether the same request may succeed later.</summary>
     public bool IsTransient => Reason is FailureReason.Unavailable or FailureReason.TimedOut or FailureReason.Exhausted;
 
-    /// <summary>Whether an unavailable node stays so until an operator acts. A retry on that node is useless.</summary>
+    /// <summary>Whether the node is unavailable until an operator intervenes, so that a retry on the same node is useless.</summary>
     internal bool NeedsOperator
     {
         get => field || InnerException is WetwareException { NeedsOperator: true };

@@ -4,8 +4,8 @@ namespace Wetware.Core;
 public sealed class WetwareOptionsException(string message) : WetwareException(FailureReason.Invalid, message)
 {
     /// <summary>
-    /// The properties that the message names, if it is about options of a node. A program that reads options from text can add their
-    /// sources.
+    /// The names of the node options that the message mentions, if any. A program that reads options from text can use them to say where
+    /// each value came from.
     /// </summary>
     public IReadOnlyList<string> Options { get; init; } = [];
 }

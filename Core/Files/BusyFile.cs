@@ -6,7 +6,7 @@ namespace Wetware.Core.Files;
 /// </summary>
 internal static class BusyFile
 {
-    /// <summary>The number of attempts, two seconds in all, after which the refusal is thrown.</summary>
+    /// <summary>The number of attempts, which take two seconds in all. After the last one, the exception is thrown.</summary>
     private const int AttemptsMax = 100;
 
     private const int PauseMilliseconds = 20;

@@ -44,7 +44,7 @@ internal static unsafe partial class DiskSync
     public static void SyncData(SafeFileHandle file, string path) => Check(Flush(file, isDataOnly: true), path);
 
     /// <summary>
-    /// Makes the creations, renames and deletions in a folder durable. Does nothing where that is impossible, as in PostgreSQL: on
+    /// Makes the creations, renames and deletions in a folder durable. Like PostgreSQL, it does nothing where that is impossible: on
     /// Windows, on file systems that cannot sync a folder, and for a folder that the user may write but not read.
     /// </summary>
     public static void SyncFolder(string folder)
@@ -99,7 +99,9 @@ internal static unsafe partial class DiskSync
         SyncParent(to);
     }
 
-    /// <summary>Renames a file, in place of any that has the name. That is durable after <see cref="SyncFolder"/>.</summary>
+    /// <summary>
+    /// Renames a file, and replaces any file that has the new name. The rename is durable only after <see cref="SyncFolder"/>.
+    /// </summary>
     public static void Replace(string from, string to)
     {
         BusyFile.Change(() => File.Move(from, to, overwrite: true));
@@ -145,7 +147,7 @@ internal static unsafe partial class DiskSync
         : Marshal.GetLastPInvokeError() is NotSupportedMac or InappropriateMac or Invalid ? Call(Exports.FSync, file)
         : -1;
 
-    /// <summary>Calls a function of the C library as an import with SetLastError does.</summary>
+    /// <summary>Calls a function of the C library through its pointer, and saves errno as a P/Invoke with SetLastError would.</summary>
     private static int Call(nint function, SafeFileHandle file)
     {
         var isHeld = false;

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Core.Files;
 
-/// <summary>The system's cache of files, which can hide damage on the disk.</summary>
+/// <summary>Controls the operating system's page cache, from which a read can succeed although the data on the disk is damaged.</summary>
 internal static partial class FileCache
 {
     // POSIX_FADV_DONTNEED

@@ -5,7 +5,8 @@ namespace Wetware.Core.Files;
 
 /// <summary>
 /// Exclusive locks on files. On Unix, .NET takes none for <see cref="FileShare.None"/> if the application has set
-/// <c>System.IO.DisableFileLocking</c>. So each file that must have one user is opened with that mode, and then passed to this class.
+/// <c>System.IO.DisableFileLocking</c>. So open each file that needs exclusive access with that mode, and then pass it to this class, which
+/// locks it explicitly.
 /// </summary>
 internal static partial class FileLock
 {
@@ -25,7 +26,8 @@ internal static partial class FileLock
     /// Locks a file until it is closed, and returns it. Like .NET, it accepts a file system without locks; see <see cref="FindObstacle"/>.
     /// </summary>
     /// <exception cref="IOException">
-    /// Another handle has a lock. The file is closed, and the code is that of .NET's own exception.
+    /// Another handle holds a lock on the file. The given handle is then closed. The HResult is the same as in .NET's own sharing
+    /// violation.
     /// </exception>
     public static SafeFileHandle Take(SafeFileHandle file, string path)
     {
@@ -35,7 +37,7 @@ internal static partial class FileLock
             return file;
         }
 
-        // Closed through another handle, so that DeleteOnClose does not remove the holder's file.
+        // Close the descriptor through a new handle, so that DeleteOnClose does not remove the file of the process that holds the lock.
         file.SetHandleAsInvalid();
         new SafeFileHandle(descriptor, ownsHandle: true).Dispose();
         throw new IOException($"the file '{path}' is being used by another process", WouldBlock);

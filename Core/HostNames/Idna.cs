@@ -8,8 +8,8 @@ namespace Wetware.Core.HostNames;
 internal static class Idna
 {
     /// <summary>
-    /// Characters of a host and its port. Links to longer ones are ignored, because the DNS cannot hold them. An international domain
-    /// has the same limit before it is encoded, so that each accepted host is accepted again.
+    /// The most characters of a host and its port. Links to longer ones are ignored, because the DNS cannot hold them. The same limit
+    /// applies to an international domain before it is encoded, so that parsing an accepted host again always succeeds.
     /// </summary>
     internal const int AuthorityCharactersMax = 255 + 6;
 

@@ -1,8 +1,8 @@
 namespace Wetware.Core.HostNames;
 
 /// <summary>
-/// Normalization Form C (UAX 15) for the code points of domain names. The base library leaves it to the machine's ICU, or skips it under
-/// invariant globalization, but all nodes must agree on a host's name.
+/// Normalization Form C (UAX 15) for the code points of domain names. The base library leaves it to the ICU library that is installed, or
+/// skips it under invariant globalization, but all nodes must agree on a host's name.
 /// </summary>
 internal static class Nfc
 {

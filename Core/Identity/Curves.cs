@@ -29,7 +29,9 @@ internal static class Curves
         return signature;
     }
 
-    /// <summary>Verifies an Ed25519 signature. A key of small order is refused, because some signatures fit all messages.</summary>
+    /// <summary>
+    /// Verifies an Ed25519 signature. A key of small order is refused, because with such a key one signature can be valid for all messages.
+    /// </summary>
     internal static bool VerifyEd25519(ReadOnlySpan<byte> key, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
         key.Length == Ed25519Bytes
         && signature.Length == Ed25519.SignatureSize

@@ -1,8 +1,8 @@
 namespace Wetware.Core.Identity;
 
 /// <summary>
-/// Decides which peers belong to a cluster. Gossip, topics, discovery, TLS, Raft and logins call it, some of them for every frame, so it
-/// must be fast. Safe for concurrent use.
+/// Decides which peers belong to a cluster. It is called for gossip, topics, discovery, TLS, Raft and logins, in some cases for every
+/// frame, so it must be fast. Safe for concurrent use.
 /// </summary>
 public interface IAdmission
 {

@@ -5,15 +5,15 @@ using System.Text;
 namespace Wetware.Core.Identity;
 
 /// <summary>
-/// A statement of a cluster's authority that a peer belongs to the cluster until a date, with its roles. On the wire, it is a signed
-/// envelope whose domain contains the cluster's name. Immutable.
+/// A statement of a cluster's authority (the key that acts as its certificate authority) that a peer belongs to the cluster until a date,
+/// with its roles. On the wire, it is a signed envelope whose domain contains the cluster's name. Immutable.
 /// </summary>
 public sealed class MembershipCertificate
 {
-    /// <summary>The role of the cluster's nodes. All others are clients.</summary>
+    /// <summary>The role of the cluster's nodes. A peer without this role is a client.</summary>
     public const string NodeRole = "node";
 
-    /// <summary>The role of operators. They have all rights, with every policy.</summary>
+    /// <summary>The role of operators, who have all rights, whatever the access policy says.</summary>
     public const string AdminRole = "admin";
 
     /// <summary>The longest certificate in bytes. It must fit into a record of the gossip protocol. Longer ones are rejected.</summary>
@@ -38,7 +38,7 @@ public sealed class MembershipCertificate
     /// <summary>The end of its validity.</summary>
     public DateTimeOffset End { get; }
 
-    /// <summary>The roles of the peer: <see cref="NodeRole"/>, or names for session policies.</summary>
+    /// <summary>The roles of the peer: <see cref="NodeRole"/>, or names to which the access policy grants rights.</summary>
     public IReadOnlyList<string> Roles { get; }
 
     /// <summary>The authority that signed it.</summary>
@@ -129,9 +129,10 @@ public sealed class MembershipCertificate
     }
 
     /// <summary>
-    /// Signs that another key is the cluster's authority too. Both keys sign, so that a node that trusts either one can verify the other.
+    /// Signs a succession: a statement that another key is an authority of the cluster too. Both keys sign it, so that a node that trusts
+    /// either one can verify the other.
     /// </summary>
-    /// <param name="authority">The last authority.</param>
+    /// <param name="authority">The key of the current authority.</param>
     /// <param name="ns">The cluster's name.</param>
     /// <param name="next">The new key.</param>
     public static byte[] Succeed(PeerKey authority, string ns, PeerKey next)
@@ -142,12 +143,14 @@ public sealed class MembershipCertificate
         return Envelope.Seal(authority, SuccessionDomain + ns, SuccessionType, consent);
     }
 
-    /// <summary>Parses a succession. Returns false unless the authority signed it for this cluster.</summary>
+    /// <summary>
+    /// Parses a succession, which names a further authority key. Returns false unless the authority signed it for this cluster.
+    /// </summary>
     /// <param name="bytes">The bytes, which may come from an untrusted source.</param>
     /// <param name="ns">The cluster's name.</param>
-    /// <param name="authority">The peer id of the last authority.</param>
+    /// <param name="authority">The peer id of the authority that must have signed it.</param>
     /// <param name="next">The peer id of the new key.</param>
-    /// <param name="isMutual">Whether the new key has signed too. Successions that earlier versions have stored lack that.</param>
+    /// <param name="isMutual">Whether the new key has signed too. It is false for successions that older releases have stored.</param>
     public static bool TryOpenSuccession(ReadOnlySpan<byte> bytes, string ns, in PeerId authority, out PeerId next, out bool isMutual)
     {
         (next, isMutual) = (PeerId.None, false);

@@ -73,12 +73,15 @@ internal static class P256
     {
         var number = new byte[CoordinateBytes];
         HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, number, salt: [], info: purpose);
-        // Without its first bit, the number is below the order of the curve.
+        // Clear the highest bit, so that the number is below the order of the curve.
         number[0] &= 0x7f;
         return provider.Import(number);
     }
 
-    /// <summary>Derives the secret for a purpose that a key shares with the owner of a point; null if that is not a valid point.</summary>
+    /// <summary>
+    /// Derives a shared secret for a purpose from a private key and another party's public point, by ECDH and HKDF. Returns null if the
+    /// point is invalid.
+    /// </summary>
     internal static byte[]? Agree(P256Key key, ReadOnlySpan<byte> point, ReadOnlySpan<byte> purpose)
     {
         if (point.Length != 2 * CoordinateBytes || key.Agree(point) is not { } shared)

@@ -6,7 +6,7 @@ internal abstract class P256Key : IDisposable
     /// <summary>The provider that made the key.</summary>
     public abstract P256Provider Provider { get; }
 
-    /// <summary>The public key. Must not be changed.</summary>
+    /// <summary>The public key, as the two coordinates of its point. Callers must not change the array.</summary>
     public abstract byte[] Point { get; }
 
     /// <summary>The private number, big-endian.</summary>

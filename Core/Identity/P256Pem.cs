@@ -12,10 +12,15 @@ internal static class P256Pem
     private const string Label = "PRIVATE KEY";
     private const string EcPublicKey = "1.2.840.10045.2.1";
 
-    /// <summary>Version 0, the algorithm and its curve, and the start of the key of SEC 1 with its version 1.</summary>
+    /// <summary>
+    /// The DER bytes before the private number, in hexadecimal: version 0, the algorithm and its curve, and the start of the SEC 1 key with
+    /// its version 1.
+    /// </summary>
     private const string BeforeScalar = "308187020100" + "301306072A8648CE3D020106082A8648CE3D030107" + "046D306B0201010420";
 
-    /// <summary>The tag [1], and the start of a bit string with an uncompressed point.</summary>
+    /// <summary>
+    /// The DER bytes before the point, in hexadecimal: the tag [1], and the start of a bit string with an uncompressed point.
+    /// </summary>
     private const string BeforePoint = "A14403420004";
 
     private static Asn1Tag CurveTag => new(TagClass.ContextSpecific, 0, isConstructed: true);

@@ -1,6 +1,9 @@
 namespace Wetware.Core.Identity;
 
-/// <summary>Makes keys on P-256 and verifies their signatures. A point is its two coordinates, one after the other. Has no state.</summary>
+/// <summary>
+/// Makes keys on P-256 and verifies their signatures. A point (a public key) is passed as its two concatenated coordinates. Providers have
+/// no state.
+/// </summary>
 internal abstract class P256Provider
 {
     /// <summary>The environment variable that says what <see cref="CryptoProvider.Auto"/> means.</summary>
@@ -40,7 +43,7 @@ internal abstract class P256Provider
     /// <summary>Makes a random key.</summary>
     public abstract P256Key Create();
 
-    /// <summary>Makes a random key that only agrees on secrets.</summary>
+    /// <summary>Makes a random key that is used only for key agreement (ECDH), not for signing.</summary>
     public virtual P256Key CreateForAgreement() => Create();
 
     /// <summary>Makes the key of a private number, which is big-endian, above zero and below the order of the curve.</summary>

@@ -16,8 +16,8 @@ public sealed class PeerKey : IDisposable
 
     private PeerKey(P256Key key, byte[]? seed, Membership membership)
     {
-        // The check of package versions is here because every node and client loads a key at its start, also those up to 0.6.3, which have
-        // no check of their own.
+        // Check the package versions here, because every node and client loads a key when it starts. That includes those of releases up to
+        // 0.6.3, which have no check of their own.
         PackageVersions.RequireSame();
         (_key, _seed, _membership) = (key, seed, membership);
         Public = seed is null ? PublicKey.FromEcdsa(key) : PublicKey.FromEd25519(Curves.PublicOfEd25519(seed));
@@ -40,8 +40,8 @@ public sealed class PeerKey : IDisposable
     }
 
     /// <summary>
-    /// The public key on P-256 with which others agree on a secret with this peer, as the coordinates of its point; empty if that is the
-    /// peer's own key.
+    /// The public P-256 key that others use for key agreement with this peer, as the coordinates of its point. It is empty for an ECDSA
+    /// peer, whose identity key serves that purpose.
     /// </summary>
     public ReadOnlyMemory<byte> Exchange => _seed is null ? default : _key.Point;
 

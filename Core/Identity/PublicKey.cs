@@ -58,7 +58,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
             return false;
         }
 
-        // Another encoding of the same key would give it a second peer id.
+        // Accept only the canonical encoding, because another encoding of the same key would give it a second peer id.
         var candidate = new PublicKey((KeyKind)kind, data.ToArray());
         key = candidate.Encoded.SequenceEqual(encoded) ? candidate : null;
         return key is not null;

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Wetware.Core.Identity;
 
 /// <summary>
-/// A key pair on P-256 that exists in memory only and for a limited time. What is encrypted with the secrets that it agrees on cannot be
-/// read any more once it is disposed, even with the peer's identity. Not safe for concurrent use.
+/// An ephemeral key pair on P-256 for key agreement, which exists only in memory. It gives forward secrecy: once it is disposed, data
+/// encrypted with its secrets cannot be decrypted, even with the peer's identity key. Not safe for concurrent use.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SessionKey : IDisposable
@@ -32,8 +32,8 @@ public sealed class SessionKey : IDisposable
     /// <param name="purpose">The purpose of the secret. Each purpose has an independent secret.</param>
     public byte[]? Agree(ReadOnlySpan<byte> other, ReadOnlySpan<byte> purpose) => P256.Agree(_key, other, purpose);
 
-    /// <summary>Computes the secret shared with the owner of an identity; null if that is not a valid P-256 key.</summary>
-    /// <param name="other">The identity.</param>
+    /// <summary>Computes the secret shared with the owner of a peer's identity key; null if that is not a valid P-256 key.</summary>
+    /// <param name="other">The peer's public identity key.</param>
     /// <param name="purpose">The purpose of the secret. Each purpose has an independent secret.</param>
     public byte[]? Agree(PublicKey other, ReadOnlySpan<byte> purpose)
     {

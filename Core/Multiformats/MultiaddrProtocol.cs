@@ -33,19 +33,23 @@ public sealed record MultiaddrProtocol(int Code, string Name, int ValueBytes)
     /// <summary>A host name whose TXT records contain multiaddrs.</summary>
     public static readonly MultiaddrProtocol DnsAddr = new(56, "dnsaddr", Prefixed);
 
-    /// <summary>The network interface on which to reach a multicast group. Wetware's own code.</summary>
+    /// <summary>The network interface on which to reach a multicast group. This protocol code is specific to Wetware.</summary>
     public static readonly MultiaddrProtocol Multicast = new(100, "multicast", Prefixed);
 
-    /// <summary>Asks for a gradual survey. Wetware's own code.</summary>
+    /// <summary>
+    /// Selects gradual discovery in a multicast group, which widens its search step by step. This protocol code is specific to Wetware.
+    /// </summary>
     public static readonly MultiaddrProtocol Survey = new(101, "survey", 0);
 
-    /// <summary>The length of the network prefix of the preceding address in bits, 0 to 128. Wetware's own code.</summary>
+    /// <summary>
+    /// The length of the network prefix of the preceding address in bits, 0 to 128. This protocol code is specific to Wetware.
+    /// </summary>
     public static readonly MultiaddrProtocol Cidr = new(103, "cidr", 1);
 
     /// <summary>A UDP port.</summary>
     public static readonly MultiaddrProtocol Udp = new(273, "udp", 2);
 
-    /// <summary>A connection through the peer before it to the peer after it.</summary>
+    /// <summary>A relayed connection: the peer before this component relays to the peer after it.</summary>
     public static readonly MultiaddrProtocol P2pCircuit = new(290, "p2p-circuit", 0);
 
     /// <summary>A Unix domain socket. Its path is the rest of the address.</summary>

@@ -8,8 +8,8 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Core.Text;
 
 /// <summary>
-/// Reads the address of a node: a multiaddr, or <c>host:port</c>, <c>[::1]:port</c>, <c>:port</c>, a host or a port alone,
-/// <c>tcp://host:port</c> or <c>unix:///path</c>. <c>/p2p/PEER</c> can follow a host or a port.
+/// Reads the address of a node: a multiaddr (libp2p's notation, such as /ip4/10.0.0.1/tcp/8822), or <c>host:port</c>, <c>[::1]:port</c>,
+/// <c>:port</c>, a host or a port alone, <c>tcp://host:port</c> or <c>unix:///path</c>. <c>/p2p/PEER</c> can follow a host or a port.
 /// </summary>
 internal static class AddressText
 {
@@ -22,7 +22,7 @@ internal static class AddressText
 
     /// <summary>Reads an address, or says what is wrong with it.</summary>
     /// <param name="text">The text from the user.</param>
-    /// <param name="noHost">What <c>:port</c> stands for: all interfaces for a listener, and this machine for a client.</param>
+    /// <param name="noHost">What <c>:port</c> stands for: all interfaces for a listener, and loopback for a client.</param>
     /// <param name="address">The address.</param>
     /// <param name="error">The error in one line.</param>
     public static bool TryParse(
@@ -68,7 +68,7 @@ internal static class AddressText
         );
     }
 
-    /// <summary>Splits <c>host:port</c>, of which either part can be missing. A port alone means this machine.</summary>
+    /// <summary>Splits <c>host:port</c>, of which either part can be missing. A port alone means localhost.</summary>
     /// <param name="text">The text from the user.</param>
     /// <param name="host">An IP address without brackets, or a name; empty for <c>:port</c>.</param>
     /// <param name="port">Null if there is none.</param>
@@ -80,7 +80,7 @@ internal static class AddressText
         (host, port) = (text, null);
         if (text.IndexOf(':', StringComparison.Ordinal) < colon && text[0] != '[')
         {
-            // Without brackets, the end of ::1:2020 can be a port or a part of the address.
+            // Refuse an IPv6 address without brackets if it is ambiguous: the end of ::1:2020 can be a port or a part of the address.
             return IpOf(text) is not null && !(isNumber && IpOf(text[..colon]) is not null);
         }
 
@@ -103,7 +103,10 @@ internal static class AddressText
         return host is "" ? port is not null : IpOf(host) is not null || IsName(host);
     }
 
-    /// <summary>The IP address that a host is; null for a name. The framework alone would also accept 127.1, and 010.0.0.1 as octal.</summary>
+    /// <summary>
+    /// Parses a host as an IP address; null for a name other than localhost. It is stricter than IPAddress.TryParse, which also accepts
+    /// 127.1, and reads 010.0.0.1 as octal.
+    /// </summary>
     public static IPAddress? IpOf(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase) ? IPAddress.Loopback
         : host.AsSpan().ContainsAnyExcept(s_ipCharacters) || !IPAddress.TryParse(host, out var ip) ? null

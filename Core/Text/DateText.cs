@@ -26,7 +26,7 @@ internal static class DateText
     public static DateTimeOffset Parse(string text, DateTimeStyles zone) =>
         (Numbers(text).Any(static number => number.Length >= 4) ? Read(text, zone, ADate) : null) ?? throw new ValueException(ADate, text);
 
-    /// <summary>Reads a date, a time of today, or the time that has passed since then: <c>5m</c> or <c>5m ago</c>.</summary>
+    /// <summary>Reads a point in time: a date, a time of today, or an age such as <c>5m</c> or <c>5m ago</c>.</summary>
     /// <param name="text">The text from the user.</param>
     /// <param name="now">The current time, from which an age such as <c>5m</c> is subtracted.</param>
     /// <param name="zone">The zone of a date that names none: <c>AssumeLocal</c> or <c>AssumeUniversal</c>.</param>
@@ -54,7 +54,8 @@ internal static class DateText
         }
         catch (ValueException failure)
         {
-            // Text that is nearly a duration gets that error. Otherwise .NET's date parser would accept it: it reads "1,5" as a date.
+            // If the text is a nearly valid duration, report the duration's error. Do not pass it on to .NET's date parser, which would
+            // read "1,5" as a date.
             if (failure.Advice.Length > 0)
             {
                 var advice = age.All(char.IsAsciiDigit) ? $"for Unix time, write @{age}" : failure.Advice[2..];

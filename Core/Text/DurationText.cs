@@ -12,7 +12,9 @@ internal static class DurationText
     private const string Expected = "a duration such as 500ms, 90s, 1h30m or 7d";
     private const long TicksPerWeek = 7 * TimeSpan.TicksPerDay;
 
-    /// <summary>About 31 years. It is effectively no limit, and can still be added to any date of our time.</summary>
+    /// <summary>
+    /// The longest duration, about 31 years. It is effectively no limit, and can be added to a present-day date without overflow.
+    /// </summary>
     private const long TicksMax = 1_000_000_000 * TimeSpan.TicksPerSecond;
 
     private static readonly SearchValues<char> s_isoDateCharacters = SearchValues.Create("0123456789.WD");
@@ -29,7 +31,7 @@ internal static class DurationText
 
     /// <summary>Reads a duration, which can be negative.</summary>
     /// <param name="text">The text from the user.</param>
-    /// <param name="bare">The unit of a number that stands alone. The default is a second.</param>
+    /// <param name="bare">The unit of a number that is written without one. The default is a second.</param>
     /// <exception cref="ValueException">The text is no duration, or can mean several.</exception>
     public static TimeSpan Parse(string text, TimeSpan? bare = null)
     {

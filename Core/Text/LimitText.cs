@@ -35,7 +35,9 @@ internal static class LimitText
             ? DurationText.Format(TimeSpan.FromMilliseconds(limit.Value))
         : Number(limit.Value);
 
-    /// <summary>Rewrites the message of a node up to 0.2.0, which names the limit as in "KeyNameBytesMax = 1024".</summary>
+    /// <summary>
+    /// Removes the internal name of a limit, as in "KeyNameBytesMax = 1024", from the message of a node of release 0.2.0 or earlier.
+    /// </summary>
     public static string WithoutName(string message, ExceededLimit limit) =>
         message.Replace(limit.ToString(), $"the limit of {Amount(limit)}", StringComparison.Ordinal);
 

@@ -3,12 +3,14 @@ using System.Globalization;
 
 namespace Wetware.Core.Text;
 
-/// <summary>A number and the unit behind it, as typed. Numbers, sizes and durations share this grammar.</summary>
+/// <summary>A number and the unit that follows it, as typed. Numbers, sizes and durations share this grammar.</summary>
 /// <param name="Number">Digits with their separators, and an exponent.</param>
 /// <param name="Unit">Letters, in upper case; empty if there are none.</param>
 internal readonly record struct Quantity(string Number, string Unit)
 {
-    /// <summary>Larger numbers are refused. With the largest unit, this still fits in a <see cref="decimal"/>.</summary>
+    /// <summary>
+    /// The largest product of a number and its unit's factor. Larger ones are refused, so that the product fits in a <see cref="decimal"/>.
+    /// </summary>
     private const decimal ProductMax = 1e28m;
 
     private static readonly SearchValues<char> s_numberCharacters = SearchValues.Create("0123456789.,_");

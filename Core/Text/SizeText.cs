@@ -4,8 +4,8 @@ using System.Numerics;
 namespace Wetware.Core.Text;
 
 /// <summary>
-/// Reads and writes sizes in bytes. <c>10MB</c> counts in powers of 1,000, and <c>10MiB</c> and <c>10Mi</c> in powers of 1,024. A single
-/// letter is refused, because other tools read <c>10m</c> as either, or as a thousandth.
+/// Reads and writes sizes in bytes. <c>10MB</c> counts in powers of 1,000, and <c>10MiB</c> and <c>10Mi</c> in powers of 1,024. A unit of
+/// one letter, other than B, is refused: other tools read <c>10m</c> as megabytes, as mebibytes, or as thousandths.
 /// </summary>
 internal static class SizeText
 {

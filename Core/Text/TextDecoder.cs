@@ -14,7 +14,9 @@ internal sealed class TextDecoder(string name)
 {
     private const int ByteOrderMark = 0xfeff;
 
-    /// <summary>The bytes of an incomplete character, or the first ones while they do not tell the encoding.</summary>
+    /// <summary>
+    /// The bytes that are not decoded yet: an incomplete character, or the start of the text while it is too short to tell the encoding.
+    /// </summary>
     private byte[] _begun = [];
 
     /// <summary>Bytes of a code unit: 1, 2 or 4; zero until the encoding is known.</summary>
@@ -65,7 +67,7 @@ internal sealed class TextDecoder(string name)
                 throw new IOException(string.Create(CultureInfo.InvariantCulture, $"{name}:{_line}: {what}; save the file as UTF-8"));
             }
 
-            // Files that were joined have a byte order mark at the start of a line.
+            // Normalize line ends. Also drop a byte order mark at the start of any line, which concatenated files have.
             if (rune.Value == '\r' || (rune.Value == '\n' && _last != '\r'))
             {
                 text.Append('\n');

@@ -4,7 +4,7 @@ namespace Wetware.Core.Threading;
 /// Groups concurrent requests into batches, in the order of their arrival. No timer is involved: a request starts at once if the limit on
 /// batches in flight allows, and otherwise shares a later batch with all that wait. Safe for concurrent use.
 /// </summary>
-/// <param name="isOrdered">Whether a batch starts only after the start of the one before it has ended.</param>
+/// <param name="isOrdered">Whether a batch may start only after StartAsync has completed for the previous batch.</param>
 internal abstract class Batcher<T>(bool isOrdered = false)
 {
     private readonly Lock _gate = new();
@@ -33,7 +33,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// <summary>Reports the end of a batch, and starts the next one. Must be called once for each batch.</summary>
     protected void Complete() => _ = DispatchAsync(hasCompleted: true);
 
-    /// <summary>Takes back the list of a batch that is no longer used.</summary>
+    /// <summary>Returns a batch's list to the pool. Call it when the list is no longer used.</summary>
     protected static void Recycle(List<T> batch)
     {
         batch.Clear();
@@ -53,7 +53,9 @@ internal abstract class Batcher<T>(bool isOrdered = false)
 
     protected virtual int SizeOf(T request) => 0;
 
-    /// <summary>Starts a batch. When the task ends, <see cref="TryAdmit"/> is asked again. Must not throw.</summary>
+    /// <summary>
+    /// Starts a batch. When the returned task completes, <see cref="TryAdmit"/> is called again for the waiting requests. Must not throw.
+    /// </summary>
     protected abstract ValueTask StartAsync(List<T> batch);
 
     private async Task DispatchAsync(bool hasCompleted)

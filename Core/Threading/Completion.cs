@@ -13,13 +13,13 @@ internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IWorkItem
     private Exception? _failure;
     private volatile bool _isAwaited;
 
-    /// <summary>The result of this use. Take it before the result can be set, and await it once.</summary>
+    /// <summary>The task for the current use. Get it before the result can be set, and await it only once.</summary>
     public ValueTask<T> Task => new(this, _core.Version);
 
     /// <summary>Like <see cref="Task"/>, for a waiter that needs no value.</summary>
     public ValueTask Done => new(this, _core.Version);
 
-    /// <summary>Whether the waiter has begun to wait. If not, it will find the result without a change of threads.</summary>
+    /// <summary>Whether the waiter has registered a continuation. If not, completing the task needs no switch of threads.</summary>
     public bool IsAwaited => _isAwaited;
 
     /// <summary>Keeps the result for <see cref="Resume"/>.</summary>

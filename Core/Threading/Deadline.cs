@@ -1,6 +1,8 @@
 namespace Wetware.Core.Threading;
 
-/// <summary>A token that is canceled after a time or with another token, from a reused source. Dispose it once.</summary>
+/// <summary>
+/// A cancellation token with a timeout, linked to another token. Its source comes from a pool, so dispose it exactly once.
+/// </summary>
 internal readonly struct Deadline : IDisposable
 {
     private readonly CancellationTokenSource _source;
@@ -18,7 +20,8 @@ internal readonly struct Deadline : IDisposable
     }
 
     /// <summary>
-    /// The token. Its source is reused after the disposal, so work that continues must not use the token unless it was canceled.
+    /// The token. After disposal, its source is reused unless it was canceled. So work that outlives the deadline may keep using the token
+    /// only if it was canceled.
     /// </summary>
     public CancellationToken Token => _source.Token;
 

@@ -2,8 +2,9 @@ namespace Wetware.Core.Threading;
 
 /// <summary>
 /// A weighted semaphore that is fair between keys, such as accounts. The waiters of one key are served in order, and the keys round-robin,
-/// however many waiters each has. A caller is admitted while the weight in use is below the capacity, so the last one may exceed it, and
-/// a heavy one never starves. Safe for concurrent use. Invariant: no waiter could be admitted.
+/// however many waiters each has. A caller is admitted while the weight in use is below the capacity, so the last one may exceed it, and a
+/// heavy one never starves. Safe for concurrent use. Invariant: a caller waits only while the capacity is used up or its key has the most
+/// holders allowed.
 /// </summary>
 /// <param name="capacity">The weight in use at which callers wait.</param>
 /// <param name="holdersPerKey">The number of holders with one key at which further callers with that key wait.</param>

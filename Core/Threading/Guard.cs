@@ -9,10 +9,16 @@ namespace Wetware.Core.Threading;
 /// The methods here allocate. Hot paths use <see cref="IWorkItem"/>, <see cref="GuardedCancellation{T}"/> and
 /// <see cref="GuardedContinuation"/>, which do not. Tasks need no guard, because they keep their exceptions.
 /// </remarks>
-/// <param name="fail">Ends the owner, and says why. Called on the thread that has failed, after its locks were released.</param>
+/// <param name="fail">
+/// Shuts down the owner, with the exception as the reason. It is called on the thread that has failed, after that thread's locks were
+/// released.
+/// </param>
 internal sealed class Guard(Action<Exception> fail)
 {
-    /// <summary>Raised for each exception, before its owner fails. The simulator throws it again, because it is a bug.</summary>
+    /// <summary>
+    /// Raised for each caught exception, before its owner is shut down. The test simulator uses it to rethrow the exception, which always
+    /// means a bug.
+    /// </summary>
     public static event Action<Exception>? Caught;
 
     /// <summary>Raised by <see cref="Report"/>.</summary>
@@ -92,7 +98,9 @@ internal sealed class Guard(Action<Exception> fail)
         }
     }
 
-    /// <summary>Fails the owner. If that fails too, as a logger of the host can, both exceptions are reported.</summary>
+    /// <summary>
+    /// Calls the owner's failure handler. If that throws too, as the host application's logger can, both exceptions are reported.
+    /// </summary>
     public void Fail(Exception failure)
     {
         Caught?.Invoke(failure);

@@ -1,6 +1,9 @@
 namespace Wetware.Core.Threading;
 
-/// <summary>A cancellation callback under a guard, for hot paths. It is created once, and registered without allocating.</summary>
+/// <summary>
+/// A cancellation callback whose exceptions go to a Guard instead of ending the process, for hot paths. It is created once, and registered
+/// without allocating.
+/// </summary>
 /// <typeparam name="T">The state of one registration.</typeparam>
 internal sealed class GuardedCancellation<T>
     where T : class

@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Core.Threading;
 
-/// <summary>A continuation under a guard, for pooled objects that await by hand. It is created once, and used without allocating.</summary>
+/// <summary>
+/// A continuation whose exceptions go to a Guard instead of ending the process, for pooled objects that use awaiters directly. It is
+/// created once, and used without allocating.
+/// </summary>
 internal readonly struct GuardedContinuation
 {
     private readonly Action _continuation;

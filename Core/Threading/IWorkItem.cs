@@ -1,9 +1,12 @@
 namespace Wetware.Core.Threading;
 
-/// <summary>Work for the thread pool that runs under a guard. <see cref="Guard.Queue(IWorkItem)"/> queues it without allocating.</summary>
+/// <summary>
+/// Work for the thread pool whose exceptions go to a Guard instead of ending the process. <see cref="Guard.Queue(IWorkItem)"/> queues it
+/// without allocating.
+/// </summary>
 internal interface IWorkItem : IThreadPoolWorkItem
 {
-    /// <summary>Gets an exception of <see cref="Run"/>.</summary>
+    /// <summary>The guard that receives any exception from <see cref="Run"/>.</summary>
     Guard Guard => Guard.Unowned;
 
     void Run();

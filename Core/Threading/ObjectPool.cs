@@ -5,7 +5,7 @@ namespace Wetware.Core.Threading;
 /// <summary>
 /// A bounded pool of objects of one type. Safe for concurrent use. Each thread keeps a few objects of its own, which need no lock, and
 /// exchanges half of them at a time with the shared ones. The garbage collector frees objects beyond the limit. Invariant: there is one
-/// pool per type, because the threads' own objects belong to the type.
+/// pool per type, because the per-thread objects are in a static field of the generic type.
 /// </summary>
 internal sealed class ObjectPool<T>(int countMax)
     where T : class

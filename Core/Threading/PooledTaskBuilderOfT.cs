@@ -60,7 +60,8 @@ internal struct PooledTaskBuilder<T>
     {
         if (_suspended is not Suspended<TMachine> suspended)
         {
-            // This builder is a field of the machine, so it must know the object before the machine is copied there.
+            // This builder is a field of the async state machine, so set _suspended before the state machine is copied into the pooled
+            // object.
             _suspended = suspended = Pool<Suspended<TMachine>>.Rent();
             suspended.Machine = machine;
         }

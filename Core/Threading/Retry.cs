@@ -20,7 +20,9 @@ internal sealed class Retry(TimeSpan delay, TimeProvider? time = null)
     /// <summary>The time from <see cref="Started"/> to the deadline. By default, there is none.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>The timestamp of the first attempt. A hot path sets it, so that it needs no policy until an attempt fails.</summary>
+    /// <summary>
+    /// The timestamp of the first attempt. A hot path can set it, and so delay creating this object until an attempt has failed.
+    /// </summary>
     public long Started { get; set; } = (time ?? TimeProvider.System).GetTimestamp();
 
     public TimeSpan Elapsed => _time.GetElapsedTime(Started);

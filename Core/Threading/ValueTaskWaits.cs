@@ -5,12 +5,17 @@ namespace Wetware.Core.Threading;
 /// <summary>Ways to wait for value tasks that allocate nothing.</summary>
 internal static class ValueTaskWaits
 {
-    /// <summary>Waits for work, or until a token is canceled. Then the work goes on, so its memory must not be reused.</summary>
+    /// <summary>
+    /// Waits for work, or until a token is canceled. After a cancellation, the work keeps running, so buffers that it uses must not be
+    /// reused.
+    /// </summary>
     /// <exception cref="OperationCanceledException">The token was canceled first.</exception>
     public static ValueTask<T> WaitAsync<T>(this ValueTask<T> work, CancellationToken cancellationToken) =>
         !cancellationToken.CanBeCanceled || work.IsCompleted ? work : Pool<Race<T>>.Rent().Start(work, cancellationToken);
 
-    /// <summary>Lets pooled work run by itself, and frees its state at the end. Its exception is only reported.</summary>
+    /// <summary>
+    /// Lets a pooled task run without a waiter, and returns its state to the pool when it completes. An exception is reported, not thrown.
+    /// </summary>
     public static void Forget(this ValueTask work) => Pool<Forgotten>.Rent().Start(work);
 
     private sealed class Forgotten
