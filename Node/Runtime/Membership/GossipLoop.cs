@@ -322,8 +322,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         {
             if (frame.To is not { } member)
             {
-                // This frame introduces the node to a seed address. It is sent without a per-peer seal, because the peer at that address is
-                // unknown.
+                // This frame introduces the node to a seed address. It is not sealed for a recipient, because the peer there is unknown.
                 _ = MeetAsync(frame.Address!, frame.Bytes.ToArray());
                 continue;
             }

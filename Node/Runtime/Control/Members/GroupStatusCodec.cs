@@ -10,7 +10,7 @@ namespace Wetware.Host.Control.Members;
 internal static class GroupStatusCodec
 {
     /// <param name="list">Creates the list in the message, with the given length.</param>
-    /// <param name="loop">The loop of the groups.</param>
+    /// <param name="loop">The Raft loop.</param>
     /// <param name="groups">Their status.</param>
     /// <param name="release">The build of the node.</param>
     public static void Write(
