@@ -9,7 +9,7 @@ namespace Wetware.Client.Hosting;
 /// <param name="client">A client that has not dialed yet; owned.</param>
 /// <param name="logger">The log.</param>
 /// <param name="lifetime">Tells when the host begins to stop.</param>
-/// <param name="application">The conditions of the host's consumers, singletons and queues.</param>
+/// <param name="application">The health conditions of the host's consumers, singletons and queues.</param>
 internal sealed partial class HostedClient(
     WetwareClient client,
     ILogger logger,

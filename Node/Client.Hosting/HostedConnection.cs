@@ -14,14 +14,14 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
 {
     private Task? _start;
 
-    /// <summary>Why it has ended for good; null if it runs, starts or restarts.</summary>
+    /// <summary>Why the node or client has ended for good; null if it runs, starts or restarts.</summary>
     protected abstract string? EndReason { get; }
 
     /// <summary>Adds a connection to a host, with its checks for readiness, traffic and liveness.</summary>
     /// <param name="services">The host's services.</param>
     /// <param name="isNode">Whether it is a node.</param>
     /// <param name="name">The name of the readiness check.</param>
-    /// <param name="create">Creates it. It must not do I/O before its start.</param>
+    /// <param name="create">Creates the node or client, which must not do I/O before its start.</param>
     /// <exception cref="InvalidOperationException">The host already has one.</exception>
     public static void Register<T>(IServiceCollection services, bool isNode, string name, Func<IServiceProvider, T> create)
         where T : HostedConnection
@@ -67,17 +67,17 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
 
     public abstract ValueTask DisposeAsync();
 
-    /// <summary>Starts it. Does not fail because the cluster is down.</summary>
+    /// <summary>Starts the node or client. Does not fail because the cluster is down.</summary>
     protected abstract Task OpenAsync(CancellationToken cancellationToken);
 
     /// <summary>Checks whether writes can commit.</summary>
     protected abstract HealthCheckResult CheckTraffic();
 
-    /// <summary>Checks also whether a rollout may stop the next copy.</summary>
+    /// <summary>Checks whether writes can commit, and also whether a rollout may stop the next instance of the application.</summary>
     protected virtual HealthCheckResult CheckRollout() => CheckTraffic();
 
     /// <summary>
-    /// Registers the client interfaces as defaults. An application can register its own first: a client of another placement group,
+    /// Registers the client interfaces as defaults. An application can register its own first: a client of another placement group (shard),
     /// or a fake.
     /// </summary>
     private static void AddClients(IServiceCollection services)
@@ -99,7 +99,9 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
             ? HealthCheckResult.Unhealthy(why)
             : null;
 
-    /// <summary>A restart of the process does not bring a quorum back, so its loss does not count here.</summary>
+    /// <summary>
+    /// The liveness check. A lost quorum does not fail it, because a restart of the process would not bring the quorum back.
+    /// </summary>
     private HealthCheckResult CheckLive() => EndReason is { } why ? HealthCheckResult.Unhealthy(why) : HealthCheckResult.Healthy();
 
     private sealed record Marker(bool IsNode);

@@ -12,7 +12,10 @@ namespace Wetware.Client.Hosting;
 /// </summary>
 internal static class LateOptions
 {
-    /// <summary>Runs the callback. The returned function gives its result for the configuration at that time.</summary>
+    /// <summary>
+    /// Runs the callback now. The returned function gives that result, or runs the callback again if the configuration that it read has
+    /// changed.
+    /// </summary>
     public static Func<T> Bind<T>(IServiceCollection services, Func<T> create)
     {
         var host = services.FirstOrDefault(static one => one.ServiceType == typeof(HostBuilderContext))?.ImplementationInstance;

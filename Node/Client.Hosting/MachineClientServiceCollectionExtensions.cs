@@ -8,8 +8,9 @@ namespace Wetware.Client.Hosting;
 public static class MachineClientServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds the <see cref="IRemoteMachine{TCommand, TQuery, TReply}"/> of a machine, and its class. They and the <see cref="IRemoteMachine"/>
-    /// are also keyed services, under the machine's name. <c>AddWetwareMachine</c> does this by itself.
+    /// Adds the <see cref="IRemoteMachine{TCommand, TQuery, TReply}"/> of a state machine, and the class that implements it. Both, and the
+    /// untyped <see cref="IRemoteMachine"/>, are also keyed services under the machine's name. <c>AddWetwareMachine</c> does this by
+    /// itself.
     /// </summary>
     public static IServiceCollection AddWetwareMachineClient<TCommand, TQuery, TReply>(
         this IServiceCollection services,
@@ -35,7 +36,10 @@ public static class MachineClientServiceCollectionExtensions
         return services;
     }
 
-    /// <summary>Adds the clients of a machine that this host runs. Only an instance knows the contract, so the first use makes one.</summary>
+    /// <summary>
+    /// Adds the clients of a machine that this host runs. Only an instance of the machine knows its serializers, so the first use creates
+    /// an instance.
+    /// </summary>
     internal static void AddClientsOf<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.Interfaces)] TMachine>(
         this IServiceCollection services,
         string name,

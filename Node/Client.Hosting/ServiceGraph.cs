@@ -21,8 +21,8 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
         provider.GetService<WetwareSession>()
         ?? throw new InvalidOperationException($"{part} needs a node or a client; call AddWetware, AddWetwareRuntime or AddWetwareClient");
 
-    /// <summary>Checks that all services exist which a registered one needs.</summary>
-    /// <exception cref="InvalidOperationException">One does not.</exception>
+    /// <summary>Checks that all dependencies of a registered service are registered.</summary>
+    /// <exception cref="InvalidOperationException">A dependency is missing.</exception>
     public void RequireResolvable(Type service, object? key, string part)
     {
         if (ClassOf(Find(service, key)) is { } type)
@@ -36,7 +36,10 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
     public void RequireUnscoped([DynamicallyAccessedMembers(Constructors)] Type type, string part) =>
         Require(type, part, allowsScoped: false, seen: []);
 
-    /// <summary>Whether one instance of a service can do the work of all: it is a singleton, or has no field but the singletons that it takes.</summary>
+    /// <summary>
+    /// Whether one instance of a service can be shared by all scopes: the service is a singleton, or its only fields are injected
+    /// singletons.
+    /// </summary>
     public bool IsShareable(
         [DynamicallyAccessedMembers(
             Constructors | DynamicallyAccessedMemberTypes.PublicFields | DynamicallyAccessedMemberTypes.NonPublicFields
@@ -70,7 +73,7 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
 
     private static object? KeyOf(ParameterInfo parameter) => parameter.GetCustomAttribute<FromKeyedServicesAttribute>()?.Key;
 
-    /// <summary>Whether it gets the key of the service that takes it, or a service with that key.</summary>
+    /// <summary>Whether a parameter receives the key of its own keyed service, or another service with that same key.</summary>
     private static bool InheritsKey(ParameterInfo parameter) =>
         parameter.IsDefined(typeof(ServiceKeyAttribute))
         || parameter.GetCustomAttribute<FromKeyedServicesAttribute>()?.LookupMode == ServiceKeyLookupMode.InheritKey;
@@ -122,7 +125,9 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
         }
     }
 
-    /// <summary>The container is asked, because another than the default one can have further registrations.</summary>
+    /// <summary>
+    /// Whether a service is not registered. The container itself is asked, because a third-party container can have further registrations.
+    /// </summary>
     private bool IsMissing(Type type, object? key) =>
         key is null
             ? provider.GetService<IServiceProviderIsService>()?.IsService(type) == false

@@ -6,11 +6,15 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Runs a singleton on the first copy of a new build, before that copy is ready. Safe for concurrent use.</summary>
+/// <summary>
+/// Runs a singleton on the first copy (running instance of the application) of a new build, before that copy is ready. Safe for concurrent
+/// use.
+/// </summary>
 /// <remarks>
 /// Copies 1 to 3 have build A, and copy 3 holds the lock. In build B, the service throws. Left alone, B would replace copies 1 and 2, and
 /// fail only when the last working copy is gone. So copy 1, which does not find B among the known builds, writes a request. Each copy of
-/// another build passes the lock on while that exists. Copy 1 gets it, fails, and stays unready, and the service returns to build A.
+/// another build passes the lock on while the request exists. Copy 1 gets the lock, fails, and stays unready, and the service returns to
+/// build A.
 /// </remarks>
 /// <param name="name">The name of the lock.</param>
 /// <param name="build">From <see cref="BuildOf"/>.</param>
@@ -25,11 +29,16 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
     /// <summary>How long a request lasts. If its copy dies, the service pauses for at most this long.</summary>
     private static readonly TimeSpan s_requestLasts = TimeSpan.FromSeconds(30);
 
-    /// <summary>The time after the first request, which doubles. Each one interrupts the service of the working build.</summary>
+    /// <summary>
+    /// The pause after the first request for the lock. It doubles with each further request, because each one interrupts the service of the
+    /// working build.
+    /// </summary>
     private static readonly TimeSpan s_requestPause = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_requestPauseMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>The time between two looks at the known builds, while the copy's readiness waits for that, and otherwise.</summary>
+    /// <summary>
+    /// The time between two checks of the known builds: the first while the copy's readiness depends on them, and the second otherwise.
+    /// </summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_slowInterval = TimeSpan.FromSeconds(5);
 
@@ -47,11 +56,13 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
         : health.LastCrash is { } crash ? crash with { StopsRollout = true }
         : _starting;
 
-    /// <summary>Changes with the code of the service's assembly, or of the application's.</summary>
+    /// <summary>Returns an id of the build, which changes with the code of the service's assembly or of the application's.</summary>
     public static string BuildOf(Type service) =>
         $"{service.Module.ModuleVersionId:N} {Assembly.GetEntryAssembly()?.ManifestModule.ModuleVersionId:N} {service}";
 
-    /// <summary>Runs until the service has worked on a copy of this build, its keys are refused, or the host stops.</summary>
+    /// <summary>
+    /// Runs until the service has worked on a copy of this build, access to the canary's keys is refused, or the host stops.
+    /// </summary>
     public async Task RunAsync(CancellationToken stop)
     {
         for (var retry = QueueProcessor.OutageRetry(); !stop.IsCancellationRequested; )
@@ -80,7 +91,9 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
         }
     }
 
-    /// <summary>Called with the lock, before the service starts. Ends a request of this build.</summary>
+    /// <summary>
+    /// Called while this copy holds the lock, before the service starts. Removes the request for the lock if this build has made it.
+    /// </summary>
     /// <returns>Whether another build has asked for the lock.</returns>
     public async Task<bool> MustYieldAsync(CancellationToken stop)
     {
@@ -102,7 +115,9 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
         return false;
     }
 
-    /// <summary>Cancels a run when another build asks for the lock. Returns when the run is cancelled, or the key is refused.</summary>
+    /// <summary>
+    /// Cancels a run when another build asks for the lock. Returns when the run is cancelled, or the request's key cannot be watched.
+    /// </summary>
     public async Task WatchAsync(CancellationTokenSource run)
     {
         try

@@ -3,7 +3,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>The condition of a singleton service on this copy. Safe for concurrent use.</summary>
+/// <summary>
+/// The health condition of a singleton service in this copy (running instance) of the application. Safe for concurrent use.
+/// </summary>
 /// <remarks>A copy cannot try again while another has the lock, so a failure counts only for a while.</remarks>
 internal sealed class SingletonHealth(string name, ApplicationConditions application)
 {
@@ -56,7 +58,7 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
         }
     }
 
-    /// <summary>Notes why it cannot be created or take its lock; null if that has ended.</summary>
+    /// <summary>Records why the service cannot be created or cannot take its lock; null once that problem has ended.</summary>
     public void SetObstacle(string? reason)
     {
         lock (_gate)
@@ -84,7 +86,7 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
         }
     }
 
-    /// <param name="failure">What it has thrown; null for nothing.</param>
+    /// <param name="failure">The exception that the service has thrown; null if it ended normally.</param>
     public void OnEnded(Exception? failure)
     {
         lock (_gate)

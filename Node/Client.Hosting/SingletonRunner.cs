@@ -14,7 +14,7 @@ namespace Wetware.Client.Hosting;
 /// <param name="options">Its options.</param>
 /// <param name="scopes">Creates the scope of each run.</param>
 /// <param name="create">Creates the service in a scope, which owns it.</param>
-/// <param name="health">Its condition.</param>
+/// <param name="health">The health condition of the service.</param>
 /// <param name="logger">The log.</param>
 internal sealed partial class SingletonRunner(
     LockClient locks,
@@ -35,10 +35,13 @@ internal sealed partial class SingletonRunner(
     /// <summary>Cancelled when the host's shutdown is no longer graceful. Set before the stop begins.</summary>
     private CancellationToken _shutdownTimeout;
 
-    /// <summary>Creates the service in a scope without its lock, and so shows a fault on a copy that does not run it; null for no trial.</summary>
+    /// <summary>
+    /// Creates the service in a scope without its lock, which reveals a fault even in an instance of the application that does not run the
+    /// service; null to skip this trial.
+    /// </summary>
     public Action<IServiceProvider>? Trial { get; init; }
 
-    /// <summary>Moves the service to the first copy of a new build; null to leave it where it is.</summary>
+    /// <summary>Moves the service to the first running instance of a new build; null to leave it where it is.</summary>
     public SingletonCanary? Canary { get; init; }
 
     /// <exception cref="InvalidOperationException">The container cannot resolve the service.</exception>
@@ -127,8 +130,8 @@ internal sealed partial class SingletonRunner(
         {
             try
             {
-                // A refusal comes at once. If the call is still waiting after that time, this copy may take the lock, so clear the
-                // obstacle.
+                // A refusal comes at once. If the call is still waiting after that time, this instance has the right to take the lock, so
+                // clear the reported problem.
                 var acquiring = AcquireAsync(stop);
                 await ((Task)acquiring).WaitAsync(s_refusalMax, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!acquiring.IsFaulted)

@@ -27,8 +27,8 @@ public static class SingletonServiceCollectionExtensions
         where TService : class, IHostedService => services.AddSingletonRunner<TService>(name, options, hasTrial: false);
 
     /// <summary>
-    /// Registers a singleton. With <c>hasTrial</c>, each copy creates and disposes the service at its start without running it, and
-    /// the first copy of a new build takes the service over.
+    /// Registers a singleton. With <c>hasTrial</c>, each instance of the application creates and disposes the service at its start without
+    /// running it, and the first instance of a new build takes the service over.
     /// </summary>
     internal static IServiceCollection AddSingletonRunner<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
@@ -108,7 +108,7 @@ public static class SingletonServiceCollectionExtensions
     {
         public LockHandle? Handle { get; set; }
 
-        /// <summary>Whether a service has asked for it in a scope without one.</summary>
+        /// <summary>Whether a service has asked for the lock handle in a scope that has none.</summary>
         public bool IsMissed { get; private set; }
 
         public LockHandle Take()

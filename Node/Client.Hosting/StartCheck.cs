@@ -3,7 +3,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>A hosted service that does nothing. A host creates all of those before it starts one, so a factory can check the wiring.</summary>
+/// <summary>
+/// A hosted service that does nothing. A host creates all hosted services before it starts any, so this one's factory can check the wiring
+/// first.
+/// </summary>
 internal sealed class StartCheck : IHostedService
 {
     /// <summary>Lets the start of a host fail with what a check throws.</summary>

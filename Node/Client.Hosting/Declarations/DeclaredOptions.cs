@@ -6,7 +6,7 @@ namespace Wetware.Client.Hosting;
 /// <summary>The options of a queue as texts by their stored names, without those that have their defaults.</summary>
 internal static class DeclaredOptions
 {
-    /// <summary>All that an update can change.</summary>
+    /// <summary>All options that an update can change.</summary>
     private static readonly Option[] s_all =
     [
         Number("attemptsMax", static all => all.AttemptsMax, static (all, value) => all with { AttemptsMax = (uint)value }),
@@ -28,7 +28,7 @@ internal static class DeclaredOptions
     public static string[] Differences(Dictionary<string, string> one, Dictionary<string, string> other) =>
         [.. one.Keys.Union(other.Keys, StringComparer.Ordinal).Where(name => one.GetValueOrDefault(name) != other.GetValueOrDefault(name))];
 
-    /// <summary>Takes some options from a declaration, and leaves the others as they are.</summary>
+    /// <summary>Takes the named options from a declaration, and leaves the others as they are.</summary>
     public static QueueOptions Merge(QueueOptions actual, QueueOptions declared, IEnumerable<string> names) =>
         s_all
             .Where(one => names.Contains(one.Name, StringComparer.Ordinal))

@@ -8,7 +8,7 @@ using Wetware.Core;
 
 namespace Wetware.Client;
 
-/// <summary>Adds to a queue that <see cref="WetwareBuilder.AddQueue"/> has declared.</summary>
+/// <summary>Adds handlers and recurring publishes to a queue that <see cref="WetwareBuilder.AddQueue"/> has declared.</summary>
 public sealed class QueueBuilder<T>
 {
     private readonly IServiceCollection _services;
@@ -24,8 +24,9 @@ public sealed class QueueBuilder<T>
     }
 
     /// <summary>
-    /// Runs a handler for each message, as long as the host runs. Each message gets a new handler in its own scope, unless the handler is
-    /// registered as a singleton, or has no fields but the singletons that it takes. The start creates one, to check that it can.
+    /// Runs a handler for each message, as long as the host runs. Each message gets a new handler in its own scope. One handler is shared
+    /// instead if it is registered as a singleton, or if its only fields are injected singletons. A handler is created when the host
+    /// starts, to check that this works.
     /// </summary>
     /// <typeparam name="THandler">Implements <see cref="IMessageHandler{T}"/>.</typeparam>
     /// <param name="options">Its concurrency, timeout, retries and drain; the defaults if null. Errors also go to the host's log.</param>
@@ -63,7 +64,8 @@ public sealed class QueueBuilder<T>
 
     /// <summary>
     /// Lets the cluster publish a value on a schedule, each occurrence exactly once. Builds that disagree are reconciled as for the options
-    /// of the queue. It stays in the cluster until it is removed there. Needs cluster level 8.
+    /// of the queue. The recurring publish stays in the cluster until it is removed there. Needs cluster level 8 (the version of the
+    /// replicated behaviour).
     /// </summary>
     /// <param name="name">Its name in the cluster.</param>
     /// <param name="cron">A cron expression; see <see cref="RecurringPublish.Cron"/>. On a host with a node, an invalid one fails the start.</param>

@@ -10,7 +10,10 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
     private readonly DeclarationKeeper _keeper = new(QueueOwners.KeyOf(name), $"queue '{name}'", DeclaredOptions.Of(options), keys, logger);
     private bool _hasSeenDeadLetters;
 
-    /// <summary>Tells producers that the options of a queue have an owner, unless this client may not.</summary>
+    /// <summary>
+    /// Writes the key that tells producers that an application declares the queue's options. Does nothing if this client has no right to
+    /// write it.
+    /// </summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     public static async Task MarkOwnedAsync(string name, KeyClient keys, CancellationToken stop)
     {
@@ -24,13 +27,15 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
         }
         catch (WetwareException failure) when (!QueueProcessor.IsOutage(failure))
         {
-            // Another copy wrote the key first, or this client may not. In the second case, a producer gets a conflict that names
-            // the options.
+            // Another instance of the application wrote the key first, or this client has no right to write it. In the second case, a
+            // producer gets a conflict that names the options.
         }
     }
 
     /// <summary>Creates the queue.</summary>
-    /// <exception cref="WetwareException">Another copy has just created it with other options (a conflict), or the cluster has refused.</exception>
+    /// <exception cref="WetwareException">
+    /// Another instance of the application has just created it with other options (a conflict), or the cluster has refused.
+    /// </exception>
     public async Task CreateAsync(CancellationToken stop)
     {
         await MarkOwnedAsync(name, keys, stop).ConfigureAwait(false);
@@ -39,7 +44,7 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
         _keeper.HasCreated = true;
     }
 
-    /// <summary>Makes the declaration, and carries it out if it holds.</summary>
+    /// <summary>Records the declaration, and applies it to the queue if it is the one in force.</summary>
     /// <returns>Whether the queue may have changed.</returns>
     /// <exception cref="WetwareException">The queue cannot have these options, or the cluster has refused or not answered.</exception>
     public async Task<bool> ReconcileAsync(PartitionedQueue queue, CancellationToken stop)
@@ -68,7 +73,8 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
 
         async Task ApplyAsync(string[] names)
         {
-            // At cluster level 1, even an update that changes nothing fails.
+            // Update only if needed: at cluster level 1 (the oldest version of the replicated behaviour), even an update that changes
+            // nothing fails.
             if (!(await queues.FindPartitionedAsync(name, stop).ConfigureAwait(false)).Partitions.All(one => Has(one, names)))
             {
                 await queues.UpdateAsync(name, Change(names), stop).ConfigureAwait(false);
@@ -76,7 +82,10 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
         }
     }
 
-    /// <summary>Creates the queue for the dead letters only at first, like the queue itself.</summary>
+    /// <summary>
+    /// Checks that the dead-letter queue exists. It is created only if this instance has never seen it, so one that an operator has deleted
+    /// stays deleted.
+    /// </summary>
     /// <exception cref="WetwareException">It has been deleted since, or the cluster has refused or not answered.</exception>
     public async Task RequireDeadLettersAsync(MessageQueue first, CancellationToken stop)
     {

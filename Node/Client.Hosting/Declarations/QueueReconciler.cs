@@ -16,7 +16,9 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
     /// <summary>The time between two comparisons. They write nothing unless builds disagree.</summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
 
-    /// <summary>Conflicts in a row that count as races with other copies. Further ones are a condition.</summary>
+    /// <summary>
+    /// How many conflicts in a row count as races with other instances of the application. Further ones are reported as a health condition.
+    /// </summary>
     private const int RacesMax = 8;
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -50,10 +52,13 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         services.GetRequiredService<ApplicationConditions>().Add(() => _condition);
     }
 
-    /// <summary>Null until it is open.</summary>
+    /// <summary>The queue; null until it is open.</summary>
     public PartitionedQueue? Queue => _queue;
 
-    /// <summary>Completes when it is open. A service that the host starts earlier can need it, so this begins the work too.</summary>
+    /// <summary>
+    /// Completes when the queue is open. Reading this property also starts the reconciliation, because a service that the host starts
+    /// earlier can need the queue.
+    /// </summary>
     public Task Opened
     {
         get
@@ -69,7 +74,9 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         return Task.CompletedTask;
     }
 
-    /// <summary>It goes on until its disposal, because a service that the host stops later can still publish.</summary>
+    /// <summary>
+    /// Does nothing. Reconciliation continues until disposal, because a service that the host stops later can still publish.
+    /// </summary>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Dispose() => _ = _stop.CancelAsync();
@@ -150,7 +157,10 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         }
     }
 
-    /// <summary>Creates the queue only at first. One that an operator has deleted stays deleted until a copy starts.</summary>
+    /// <summary>
+    /// Finds the queue, and creates it only if this instance has never opened it. A queue that an operator has deleted stays deleted until
+    /// an instance of the application starts.
+    /// </summary>
     private async Task<PartitionedQueue> FindAsync(CancellationToken stop)
     {
         try
@@ -195,7 +205,8 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
             NotAsDeclared(_logger, message);
         }
 
-        // A missing cluster level is only a warning: the level can be raised only after the rollout, which an error would block.
+        // If the cluster level (the version of the replicated behaviour) is too low, that is only a warning: the level can be raised only
+        // after the rollout, which an error would block.
         var awaitsLevel = found is not null && failure.Reason == FailureReason.Unsupported;
         _condition = new(ConditionKind.QueueNotAsDeclared, new(default, _name), message)
         {

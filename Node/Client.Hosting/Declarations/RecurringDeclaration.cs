@@ -16,11 +16,14 @@ internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareS
     );
     private bool _hasExisted;
 
-    /// <summary>Checks what only a node can, such as a cron expression. A host with a node has this service.</summary>
+    /// <summary>Checks what only a node can validate, such as a cron expression. A host with a node has this service.</summary>
     /// <exception cref="WetwareException">The definition is invalid.</exception>
     public delegate void ScheduleCheck(RecurringPublish definition);
 
-    /// <summary>Creates it only at first. One that an operator has removed stays removed until a copy starts.</summary>
+    /// <summary>
+    /// Applies the declaration. The recurring publish is created only on the first call, so one that an operator has removed stays removed
+    /// until an instance of the application starts.
+    /// </summary>
     /// <exception cref="WetwareException">The definition is invalid, or the cluster has refused or not answered.</exception>
     public async Task ReconcileAsync(CancellationToken stop)
     {

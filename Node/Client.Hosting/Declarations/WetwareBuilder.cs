@@ -38,13 +38,13 @@ public sealed class WetwareBuilder(IServiceCollection services)
     }
 
     /// <summary>
-    /// Declares a queue, and adds its <see cref="IMessageQueue{T}"/> to the services, also with its name as the key. After the start, the
-    /// queue and that for its dead letters are created or updated. The host is ready only then, and calls of the handle wait for that.
+    /// Declares a queue, and adds its <see cref="IMessageQueue{T}"/> to the services, also with its name as the key. After the host starts,
+    /// the queue and its dead-letter queue are created or updated. Until then, the host is not ready, and calls on the queue wait.
     /// </summary>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
     /// <param name="options">
-    /// Its options; null to use it as it is, if another application owns them. If two builds disagree, those that are newer to the cluster
-    /// hold, until no copy has declared them for a minute.
+    /// Its options; null to use the queue as it is, if another application owns them. If two builds declare different options, those that
+    /// the cluster saw later apply. The earlier options return once no running instance has declared the later ones for a minute.
     /// </param>
     /// <param name="serializer">Converts its values; JSON if null.</param>
     /// <exception cref="WetwareOptionsException">An option is invalid, or the queue is declared already.</exception>
@@ -76,9 +76,10 @@ public sealed class WetwareBuilder(IServiceCollection services)
     }
 
     /// <summary>
-    /// Runs a hosted service on the one copy that holds its lock. It moves when that copy stops, dies or loses the cluster, and when it
-    /// throws. Each run gets a new scope, and can take the <see cref="ILockHandle"/>. Unless it does, each copy also creates it once at the
-    /// start, without running it. The first copy of a new build takes it over, and is ready when it has run there for 30 s.
+    /// Runs a hosted service on the one instance of the application that holds its lock. The service moves when that instance stops, dies
+    /// or loses the cluster, and when the service throws. Each run gets a new scope, and the service's constructor can take the
+    /// <see cref="ILockHandle"/>. If the constructor does not take it, each instance also creates the service once at startup, without
+    /// running it. The first instance of a new build takes the service over, and becomes ready when the service has run there for 30 s.
     /// </summary>
     /// <param name="name">The name of the lock; by default, the full name of the type.</param>
     /// <param name="options">The time to live of the lock, and the number of instances; the defaults if null.</param>
@@ -94,7 +95,10 @@ public sealed class WetwareBuilder(IServiceCollection services)
         return this;
     }
 
-    /// <summary>Adds the <see cref="IRemoteMachine{TCommand, TQuery, TReply}"/> of a machine that other hosts run, and that speaks JSON.</summary>
+    /// <summary>
+    /// Adds the <see cref="IRemoteMachine{TCommand, TQuery, TReply}"/> of a state machine that other hosts run, and whose messages are
+    /// JSON.
+    /// </summary>
     public WetwareBuilder AddMachineClient<TCommand, TQuery, TReply>(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

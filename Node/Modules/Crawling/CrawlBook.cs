@@ -10,7 +10,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Reads and changes the state of crawls. Any node can do or repeat each step, also while another one does it. Safe for concurrent use.
+/// Reads and changes the state of crawls. Any node can do or repeat each step, even while another node does it. Safe for concurrent use.
 /// Invariant: a crawl that has ended keeps its state.
 /// </summary>
 internal sealed class CrawlBook(CrawlStore store)
@@ -34,19 +34,21 @@ internal sealed class CrawlBook(CrawlStore store)
 
     public CrawlStore Store => store;
 
-    /// <summary>Returns the cluster level, as far as this node knows it.</summary>
+    /// <summary>Returns the cluster level (the version of the replicated behaviour), as far as this node knows it.</summary>
     public Func<int> Level { get; init; } = static () => Protocol.ClusterLevel.Max;
 
     /// <summary>The page handlers of the application, by their names.</summary>
     public IReadOnlyDictionary<string, PageHandler> Handlers { get; init; } = new Dictionary<string, PageHandler>(StringComparer.Ordinal);
 
-    /// <summary>The credentials and the pace with which this node continues a crawl; null if all keep their own.</summary>
+    /// <summary>
+    /// The new credentials and request rate with which this node resumes a crawl; null if all crawls keep their stored ones.
+    /// </summary>
     public CrawlRenewal? Renewal { get; init; }
 
     /// <summary>Completes at the next call of <see cref="Announce"/>.</summary>
     public Task Announced => _announced.Next;
 
-    /// <summary>Why the workers of this node wait, for each crawl whose workers do.</summary>
+    /// <summary>For each crawl whose workers on this node are stalled, the reason.</summary>
     public ConcurrentDictionary<ulong, string> Stalls { get; } = new();
 
     public CrawlLayouts Layouts { get; } = new(store.Time);
@@ -54,17 +56,22 @@ internal sealed class CrawlBook(CrawlStore store)
     /// <summary>What the workers of this node share.</summary>
     public Crawler.Fetch.CrawlBudget Budget => LazyInitializer.EnsureInitialized(ref _budget, static () => new());
 
-    /// <summary>Compiles patterns or a schema of a client. All such work shares one thread, which does not receive messages.</summary>
+    /// <summary>
+    /// Runs work that compiles a client's patterns or schema. Such work runs one item at a time, and never on a thread that is receiving
+    /// messages.
+    /// </summary>
     public Task<T> RunExclusiveAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _exclusive);
 
-    /// <summary>Says that a new request waits for a file descriptor.</summary>
+    /// <summary>Records that a new request waits for a file descriptor.</summary>
     public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, store.Time.GetTimestamp());
 
-    /// <summary>Says that this node has begun, paused or resumed a crawl, so that its workers need not wait for the next check.</summary>
+    /// <summary>
+    /// Signals that this node has begun, paused or resumed a crawl, so that its workers need not wait for the next check.
+    /// </summary>
     public void Announce() => _announced.Raise();
 
-    /// <summary>The stored status of a crawl, which has counts only after its end, and its revision.</summary>
+    /// <summary>The stored status of a crawl and its revision. The stored status has counts only once the crawl has ended.</summary>
     /// <exception cref="WetwareException">There is no such crawl.</exception>
     public async Task<(CrawlStatus Status, ulong Revision)> FindAsync(ulong id, bool isLinear) =>
         await store.GetAsync(CrawlNames.Status(id), isLinear).ConfigureAwait(false) is { } key
@@ -111,7 +118,9 @@ internal sealed class CrawlBook(CrawlStore store)
         return status with { Reason = string.Join("; ", waits) };
     }
 
-    /// <summary>All crawls. One with a partition in a group that does not answer has no counts, and its reason says so.</summary>
+    /// <summary>
+    /// All crawls. If a partition of a crawl is in a shard that does not answer, the crawl has no counts, and its reason says so.
+    /// </summary>
     public async Task<List<CrawlStatus>> ListAsync()
     {
         var crawls = new List<Task<CrawlStatus>>();
@@ -175,7 +184,10 @@ internal sealed class CrawlBook(CrawlStore store)
         Announce();
     }
 
-    /// <summary>Tells the frontier whether a crawl is paused or loading, so that other crawls do not wait for its turns.</summary>
+    /// <summary>
+    /// Tells the frontier (the queue of a crawl's waiting URLs) whether the crawl is paused or loading, so that other crawls do not wait
+    /// for its turns at a host.
+    /// </summary>
     /// <returns>False if a partition does not exist yet.</returns>
     public async Task<bool> TellPauseAsync(CrawlStatus status, CancellationToken cancellationToken)
     {
@@ -189,7 +201,9 @@ internal sealed class CrawlBook(CrawlStore store)
         return all.Length == status.Partitions;
     }
 
-    /// <summary>Ends a crawl if it has no open URLs. One command acks a URL and adds its links, so it will never have any again.</summary>
+    /// <summary>
+    /// Ends a crawl if it has no open URLs. One command acks a URL and adds its links, so a crawl without open URLs never gets new ones.
+    /// </summary>
     public async Task FinishAsync(CrawlStatus seen, CancellationToken cancellationToken)
     {
         Invariant.Check(seen.Waiting + seen.Leased == 0);
@@ -246,7 +260,7 @@ internal sealed class CrawlBook(CrawlStore store)
             await store.PurgeAsync(urls.Id, ulong.MaxValue, cancellationToken).ConfigureAwait(false);
         }
 
-        // Without its URLs, the counts of a crawl are final. Links that arrive from outboxes now are not fetched.
+        // Without its URLs, the counts of a crawl are final. Links that arrive from other partitions now are not fetched.
         if (await CountAsync(ended, Limits.HostsKeptMax, isLinear: true).ConfigureAwait(false) is { } counted)
         {
             await ChangeAsync(id, _ => counted with { Waiting = 0, Leased = 0 }, cancellationToken).ConfigureAwait(false);
@@ -257,7 +271,10 @@ internal sealed class CrawlBook(CrawlStore store)
         await store.TransactAsync([CrawlStore.Delete(CrawlNames.Open(id))], cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Removes all that a crawl has stored. It needs no room. The status goes last, so that it can be repeated.</summary>
+    /// <summary>
+    /// Removes all that a crawl has stored. This works even on a full disk. The status is deleted last, so that an interrupted removal can
+    /// be repeated.
+    /// </summary>
     public async Task DeleteAsync(ulong id, CancellationToken cancellationToken)
     {
         var partitions = (await FindAsync(id, isLinear: true).ConfigureAwait(false)).Status.Partitions;

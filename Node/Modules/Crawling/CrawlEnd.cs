@@ -6,9 +6,10 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Detects that a crawl has no work left. Each URL or result is in a frontier or an outbox until the next queue has it. The groups cannot
-/// be read at one moment, so they are read twice. If all queues were empty both times and accepted nothing between, they were empty
-/// together (Mattern, "Algorithms for distributed termination detection", 1987).
+/// Detects that a crawl has no work left. Each URL or result is in a frontier (a queue of waiting URLs) or an outbox (a queue of messages
+/// for another Raft group) until the next queue has it. The groups cannot be read at one moment, so they are read twice. If all queues were
+/// empty both times and accepted nothing between, they were empty together (Mattern, "Algorithms for distributed termination detection",
+/// 1987).
 /// </summary>
 internal static class CrawlEnd
 {

@@ -15,7 +15,7 @@ internal static class CrawlNames
     /// </summary>
     public const string Statuses = "ww/crawls/status/";
 
-    /// <summary>The start of the keys that mark the crawls whose frontier and keys are not removed yet.</summary>
+    /// <summary>The start of the keys that mark the crawls whose frontier (queue of waiting URLs) and keys are not removed yet.</summary>
     public const string Opens = "ww/crawls/open/";
 
     public static string Status(ulong id) => string.Create(CultureInfo.InvariantCulture, $"{Statuses}{id:D20}");
@@ -27,7 +27,7 @@ internal static class CrawlNames
 
     public static string Spec(ulong id) => Keys(id) + "spec";
 
-    /// <summary>The key that expires when the client of a loading crawl has gone.</summary>
+    /// <summary>The key that expires if a client stops sending start URLs to a crawl that is loading.</summary>
     public static string Loading(ulong id) => Keys(id) + "loading";
 
     /// <summary>The start of the keys that list the hosts of the start URLs.</summary>

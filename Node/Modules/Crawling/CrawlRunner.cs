@@ -13,14 +13,17 @@ namespace Wetware.Host.Services.Crawling;
 /// </summary>
 /// <param name="book">Reads the replicated state of crawls.</param>
 /// <param name="changed">Completes when the replica next changes.</param>
-/// <param name="version">Changes with the keys and the set of queues. Messages alone start no crawl.</param>
+/// <param name="version">Returns a number that changes whenever a key or the set of queues changes. Messages alone start no crawl.</param>
 /// <param name="roms">The programs of crawls.</param>
-/// <param name="heap">Learns that the memory of a crawl is garbage.</param>
+/// <param name="heap">Is told when a crawl's memory has become garbage.</param>
 /// <param name="logger">The logger for the start and end of crawls.</param>
 internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong> version, RomLoader roms, Heap heap, ILogger logger)
     : IAsyncDisposable
 {
-    /// <summary>The eighths of the descriptors at which requests of crawls wait. The rest is for peers, clients and files.</summary>
+    /// <summary>
+    /// Requests of crawls wait once this many eighths of the process's file descriptors are in use. The rest is for peers, clients and
+    /// files.
+    /// </summary>
     private const int DescriptorEighthsMax = 5;
 
     /// <summary>

@@ -11,7 +11,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>The crawl service for clients. A client sees only its own crawls, unless it can change the cluster.</summary>
+/// <summary>
+/// The crawl service for clients. A client sees only its own crawls, unless it has the operator's right to change the cluster.
+/// </summary>
 /// <param name="book">The crawls.</param>
 /// <param name="starter">Creates crawls.</param>
 /// <param name="bytecode">Checks programs.</param>
@@ -161,12 +163,15 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             next = page.Next;
         }
 
-        // The return tells the client that there are no more results.
+        // Wait until all results are delivered, because the return of this call tells the client that there are no more.
         await handler.Capability.WhenStreamIdleAsync().ConfigureAwait(false);
         call.Results.Next = next;
     }
 
-    /// <summary>Nodes of a lower level would ignore the options that they do not know, so a crawl cannot have them there.</summary>
+    /// <summary>
+    /// Refuses options that need a higher cluster level (the version of the replicated behaviour), because older nodes would ignore them.
+    /// Records the level in the request.
+    /// </summary>
     private CrawlRequest AtLevel(CrawlRequest request)
     {
         var level = book.Level();

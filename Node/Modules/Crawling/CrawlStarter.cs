@@ -11,19 +11,20 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Stores all that a new crawl needs before any node works on it. So one without room is refused. Safe for concurrent use.
+/// Stores all that a new crawl needs before any node works on it. So a crawl for which the cluster has no room is refused at its start.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class CrawlStarter(CrawlBook book)
 {
     private readonly CrawlStore _store = book.Store;
 
-    /// <summary>Hosts that this node has listed for crawls, so that a long list of URLs stores each host once.</summary>
+    /// <summary>The hosts that this node has already stored for each crawl, so that a long list of URLs stores each host once.</summary>
     private readonly ConcurrentDictionary<(ulong Crawl, string Host), bool> _listed = new();
 
     /// <summary>The plan of the last batch of start URLs, so that a long list compiles its patterns once.</summary>
     private CrawlPlan? _last;
 
-    /// <summary>Creates a crawl, or leaves nothing of it.</summary>
+    /// <summary>Creates a crawl. If that fails, whatever was stored for it is removed.</summary>
     /// <param name="request">A valid request.</param>
     /// <param name="roms">Its valid programs.</param>
     /// <param name="isLoading">Whether more start URLs follow.</param>
@@ -69,7 +70,7 @@ internal sealed class CrawlStarter(CrawlBook book)
         }
     }
 
-    /// <summary>Adds start URLs to a crawl that is loading. With the last ones, it begins.</summary>
+    /// <summary>Adds start URLs to a crawl that is loading. With the last batch, the crawl starts.</summary>
     public async Task AddAsync(ulong id, IReadOnlyList<CrawlSeed> seeds, bool areLast, CancellationToken cancellationToken)
     {
         Invariant.Check(seeds.Count <= CrawlSeed.BatchMax);

@@ -11,11 +11,11 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>The replicated queues and keys, as crawls use them. Safe for concurrent use.</summary>
-/// <param name="queues">The groups. A crawl has its keys and results in the first one.</param>
-/// <param name="outboxes">Carry links and results between the groups.</param>
+/// <param name="queues">Reaches the Raft groups (shards). A crawl has its keys and results in group 1.</param>
+/// <param name="outboxes">The internal queues that carry links and results between the groups.</param>
 internal sealed class CrawlStore(IGroupRouter queues, Outboxes outboxes) : ICrawlStore
 {
-    /// <summary>After this time, a worker asks the leader, although this replica has nothing for it.</summary>
+    /// <summary>After this time, a waiting worker asks the leader for URLs, even if the local replica shows none.</summary>
     private const uint WaitMillisecondsMax = 30_000;
 
     private readonly GroupSenders _commands = new(queues, outboxes);

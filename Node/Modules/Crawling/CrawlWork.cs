@@ -9,8 +9,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// This node's part in one crawl: it fetches while the crawl runs, and ends the crawl when nothing is left. Only the runner's loop calls
-/// it, except as an observer.
+/// This node's part in one crawl: it fetches while the crawl runs, and ends the crawl when nothing is left. Only the loop of
+/// <c>CrawlRunner</c> calls it, except for the methods of <c>ICrawlObserver</c>.
 /// </summary>
 internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Network network, ILogger logger)
     : ICrawlObserver,
@@ -24,20 +24,21 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
     private CrawlStatus? _last;
 
     /// <summary>
-    /// Workers await this task, which is incomplete during a pause. They keep their requests and what they know of similar pages.
+    /// Workers await this task, which is incomplete during a pause. During a pause, the workers keep their requests and their record of
+    /// similar pages.
     /// </summary>
     private volatile TaskCompletionSource _running = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The state of which this node has last told the frontier; null if that is not known.</summary>
+    /// <summary>The crawl state that this node last wrote to the frontier (the queue of waiting URLs); null if that is not known.</summary>
     private CrawlState? _told;
 
     /// <summary>Why the crawl must pause; null while it can go on.</summary>
     private string? _trouble;
 
-    /// <summary>Whether a worker has failed. Then those of the other partitions must end too, so that all can start again.</summary>
+    /// <summary>Whether a worker has failed. Then the workers of the other partitions must end too, so that all can start again.</summary>
     private volatile bool _hasFailed;
 
-    /// <summary>Starts what the state of the crawl asks for, and waits for none of it.</summary>
+    /// <summary>Starts the work that the crawl's state calls for, without waiting for that work to finish.</summary>
     public async Task FollowAsync(CrawlStatus status)
     {
         Invariant.Check(status.Id == id);
@@ -105,7 +106,9 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
     public void Stalled(string? reason) =>
         _ = reason is null ? book.Stalls.TryRemove(id, out _) : book.Stalls.TryAdd(id, $"it waits for room: {reason}");
 
-    /// <summary>The counts can need other nodes, so the runner does not wait for them.</summary>
+    /// <summary>
+    /// Updates the crawl's counts, and finishes the crawl if no URL is left. This can need other nodes, so the runner does not wait for it.
+    /// </summary>
     private async Task CountAsync()
     {
         var status = await book.StatusAsync(id, hostsMax: 0, isLinear: false).WaitAsync(_leave.Token).ConfigureAwait(false);

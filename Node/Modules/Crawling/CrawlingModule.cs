@@ -24,7 +24,9 @@ public sealed class CrawlingModule : IWetwareModule
         Renewal = renewal;
     }
 
-    /// <summary>The application's code for the pages of crawls, by the name that a crawl asks for. Give every node the same.</summary>
+    /// <summary>
+    /// The application's code for the pages of crawls, by the name that a crawl asks for. Register the same handlers on every node.
+    /// </summary>
     public IReadOnlyDictionary<string, PageHandler> PageHandlers
     {
         get => (IReadOnlyDictionary<string, PageHandler>?)_pageHandlers ?? ReadOnlyDictionary<string, PageHandler>.Empty;

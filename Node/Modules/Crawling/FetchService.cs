@@ -13,7 +13,10 @@ internal sealed class FetchService(CrawlBook book, Network network) : IDisposabl
 {
     private readonly SharedQuota _requests = new(ExceededLimit.Of(Limits.HttpRequestsMax), "HTTP requests in progress");
 
-    /// <summary>For all sessions that reach only public addresses. The others must not share their connections.</summary>
+    /// <summary>
+    /// The fetcher for all sessions that may reach only public addresses. Sessions that may reach more get their own, so that no connection
+    /// is shared with them.
+    /// </summary>
     private readonly Lazy<PoliteFetcher> _public = NewFetcher(book, network, []);
 
     private readonly Network _network = network;
@@ -38,7 +41,10 @@ internal sealed class FetchService(CrawlBook book, Network network) : IDisposabl
             new PoliteFetcher(new FetchSettings { MediaTypes = ["*/*"], AllowedNetworks = addresses }, book.Store, network, book.Store.Time)
         );
 
-    /// <summary>The addresses that an operator has named in the grants of a session. The session can have fewer rights.</summary>
+    /// <summary>
+    /// The addresses that an operator has named in the grants of a session. The operator's right is that of the account; the session itself
+    /// can have fewer rights.
+    /// </summary>
     private static string[] AddressesOf(SessionRights rights) =>
         rights.PartTexts.Count > 0
         && SessionGrant.Parse(rights.Describe(ServiceNames.MemberAdmin)).Allows(ServiceNames.MemberAdmin, GrantText.Change, "")

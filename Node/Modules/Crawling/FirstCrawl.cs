@@ -5,7 +5,7 @@ using Wetware.Queue;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>Notices that the cluster has, or has had, a crawl. Until then, a node needs no crawler.</summary>
-/// <param name="replica">The state of the first group.</param>
+/// <param name="replica">The local replica of group 1, the Raft group that every member has.</param>
 internal sealed class FirstCrawl(ReplicatedQueues replica)
 {
     private readonly TaskCompletionSource _seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -15,7 +15,7 @@ internal sealed class FirstCrawl(ReplicatedQueues replica)
 
     public Task Seen => _seen.Task;
 
-    /// <summary>Must be called on the loop.</summary>
+    /// <summary>Starts watching. Must be called on the Raft loop's thread.</summary>
     public void Watch()
     {
         replica.Observed += Observe;

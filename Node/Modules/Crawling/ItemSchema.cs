@@ -9,8 +9,8 @@ using Wetware.Core.Text;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Checks items against a JSON Schema. The schema comes from a client and the text from the web, so neither may take a node's stack or
-/// time. Safe for concurrent use.
+/// Checks items against a JSON Schema. The schema comes from a client and the text from the web, so neither may overflow a node's stack or
+/// take unbounded time. Safe for concurrent use.
 /// </summary>
 internal sealed class ItemSchema
 {

@@ -8,10 +8,15 @@ internal static class Limits
     /// <summary>Start URLs in the status of a crawl, enough to recognize it. Later ones are not shown.</summary>
     public const int SeedsShownMax = 4;
 
-    /// <summary>Hosts whose counts remain after a crawl, in one value. The smaller ones only count in the sums.</summary>
+    /// <summary>
+    /// The most hosts whose counts are kept after a crawl ends, so that they fit into one key's value. Smaller hosts count only in the
+    /// totals.
+    /// </summary>
     public const int HostsKeptMax = 100;
 
-    /// <summary>Milliseconds that a loading crawl waits for more start URLs. Then its client is taken for dead, and it fails.</summary>
+    /// <summary>
+    /// Milliseconds that a loading crawl waits for more start URLs. Then its client is presumed dead, and the crawl fails.
+    /// </summary>
     public const ulong LoadingMillisecondsMax = 600_000;
 
     /// <summary>Characters of the validators of a start URL, so that a batch fits one command. Longer ones are refused.</summary>
@@ -35,7 +40,7 @@ internal static class Limits
     /// </summary>
     public const int CrawlWorkersMax = 256;
 
-    /// <summary>Results that are read from the queue at a time, so that a scan takes only one turn of the leader.</summary>
+    /// <summary>Results that are read from the queue at a time, so that a scan keeps the leader busy only briefly.</summary>
     public const int ResultsPageMax = 512;
 
     /// <summary>Bytes of results that are read at a time, because a stream holds them while it waits for its client.</summary>

@@ -6,7 +6,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Earlier versions listed their crawls in a queue, and had no lanes. Such crawls end, and keep their numbers and results.
+/// Migrates the crawls of earlier releases, which listed them in a queue and had no per-host rate limits. Such crawls end, and keep their
+/// numbers and results.
 /// </summary>
 internal static class OldCrawls
 {

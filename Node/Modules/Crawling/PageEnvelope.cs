@@ -9,7 +9,7 @@ namespace Wetware.Host.Services.Crawling;
 /// </summary>
 internal static class PageEnvelope
 {
-    /// <summary>A text in UTF-8, with a type that says so. Other bodies stay as they are.</summary>
+    /// <summary>Converts a text body to UTF-8, and sets the charset of its content type. Other bodies stay as they are.</summary>
     public static Visit InUtf8(Visit visit) =>
         visit.MediaType is var type
         && (
@@ -34,7 +34,7 @@ internal static class PageEnvelope
         Add("length", visit.Body.Length.ToString(CultureInfo.InvariantCulture));
         return [.. Encoding.UTF8.GetBytes(head.Append('\n').ToString()), .. visit.Body.Span];
 
-        // A server must not be able to add lines.
+        // Line breaks in values are replaced, so that a web server cannot inject lines.
         void Add(string name, string value) => head.Append(name).Append(": ").Append(value.ReplaceLineEndings(" ")).Append('\n');
     }
 }

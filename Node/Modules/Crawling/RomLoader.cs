@@ -9,7 +9,7 @@ using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>Loads the programs of crawls from the replicated state.</summary>
+/// <summary>Loads the WebAssembly programs ("ROMs") of crawls from the replicated state.</summary>
 internal sealed class RomLoader(CrawlStore store, BytecodeStore bytecode, ProcessTable table, TimeSpan timeMax)
 {
     /// <summary>Creates the item processor of a crawl; null for a crawl without selectors, a page handler or a program.</summary>

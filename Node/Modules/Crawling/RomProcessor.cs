@@ -13,8 +13,9 @@ using Wetware.Wasm;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Runs the programs of a crawl once for each page. The first reads the page, and each other the item of the one before. They have no
-/// capabilities, and limits on time, memory and output. A failure affects only its page. Safe for concurrent use.
+/// Runs the programs of a crawl once for each page. The first program reads the page, and each later one reads the item that its
+/// predecessor wrote. They have no capabilities, and limits on time, memory and output. A failure affects only its page. Safe for
+/// concurrent use.
 /// </summary>
 internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Module)> stages, ItemSchema? schema, ProgramLimits limits)
     : IItemProcessor

@@ -3,7 +3,10 @@ using Wetware.Host.Services;
 
 namespace Wetware.Host.Modules;
 
-/// <summary>The services that keep their state in the memory of one node: anchors, channels, topics and the service registry.</summary>
+/// <summary>
+/// The services that keep their state in the memory of one node: anchors (named slots for data or a capability), channels, topics and the
+/// service registry.
+/// </summary>
 public sealed class EphemeralModule : IWetwareModule
 {
     internal const int PublishesPerSecondDefault = 1_000;

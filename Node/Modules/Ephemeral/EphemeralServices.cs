@@ -11,7 +11,10 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Host.Services;
 
-/// <summary>The anchors, channels, topics and providers of a node. Each costs nothing until it is used.</summary>
+/// <summary>
+/// The services that live only in a node's memory: anchors (named slots for data or a capability), channels, pub/sub topics and the service
+/// registry. Each costs nothing until it is used.
+/// </summary>
 internal sealed class EphemeralServices : ModuleInstance
 {
     private readonly int _publishesPerSecond;
@@ -47,8 +50,8 @@ internal sealed class EphemeralServices : ModuleInstance
         ];
 
     /// <summary>
-    /// Creates the topic service of a session. In a closed cluster, all sessions of an account share one rate limit. In an open
-    /// cluster that would be pointless, because anyone can create accounts.
+    /// Creates the topic service of a session. In a closed cluster (one that admits only known keys), all sessions of an account share one
+    /// rate limit. In an open cluster that would be pointless, because anyone can create accounts.
     /// </summary>
     private RouterServer NewRouterServer(ConditionalWeakTable<RightsLife, TokenBucketLimiter> limiters, SessionContext session)
     {

@@ -64,7 +64,8 @@ public readonly record struct QueueOperation
     internal bool IsRequired { get; init; }
 
     /// <summary>
-    /// Whether the transaction has leases of several queues. An automatic split of their shard must then keep these queues together.
+    /// Whether the transaction also has leases of another queue. A split of their shard then moves neither queue, unless the operator names
+    /// it.
     /// </summary>
     internal bool IsTied { get; init; }
 

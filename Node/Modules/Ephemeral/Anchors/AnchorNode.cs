@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>A register in a tree. Guarded by the lock of its <see cref="AnchorTree"/>.</summary>
+/// <summary>
+/// One anchor, also called a register: a named slot in a tree that holds data or a capability. Guarded by the lock of its
+/// <see cref="AnchorTree"/>.
+/// </summary>
 internal sealed class AnchorNode(string name, AnchorNode? parent, PeerId account = default)
 {
     public string Name { get; } = name;
@@ -27,7 +30,7 @@ internal sealed class AnchorNode(string name, AnchorNode? parent, PeerId account
 
     public Register Value { get; set; }
 
-    /// <summary>Ends the wait for the process that is its value.</summary>
+    /// <summary>If the value is a process: cancels the wait that empties the register when that process ends.</summary>
     public CancellationTokenSource? Watch { get; set; }
 
     /// <summary>The version of the value; 0 if nothing was ever stored.</summary>

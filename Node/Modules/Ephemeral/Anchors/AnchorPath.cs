@@ -4,8 +4,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>
-/// The names between an anchor and one below it. Paths are printable ASCII without blanks and backslashes. They are normalized like file
-/// paths, and cannot lead above their start.
+/// The path from one anchor (a named slot in a tree) to another below it. Paths are printable ASCII without blanks and backslashes. They
+/// are normalized like file paths, and cannot lead above their start.
 /// </summary>
 internal readonly struct AnchorPath
 {

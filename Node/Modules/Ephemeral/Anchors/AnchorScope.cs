@@ -9,9 +9,9 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>
-/// The anchors of one session: the registers of all nodes, and sessions with those nodes, restricted to the services of this session. There
-/// is one session per node, so that all programs started there share one budget. These sessions end with the programs of this session.
-/// Reference-counted. Safe for concurrent use.
+/// What one session can reach through anchors: the registers (named slots for data or a capability) of all nodes, and sessions with those
+/// nodes. Those sessions are restricted to the services of this session. There is one session per node, so that all programs started there
+/// share one budget. These sessions end with the programs of this session. Reference-counted. Safe for concurrent use.
 /// </summary>
 internal sealed class AnchorScope : IDisposable
 {

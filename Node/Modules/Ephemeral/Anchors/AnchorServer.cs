@@ -6,7 +6,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>A register of this node, as a capability.</summary>
+/// <summary>Serves one anchor (also called a register: a named slot for data or a capability) of this node over RPC.</summary>
 internal sealed class AnchorServer(AnchorTree tree, AnchorNode node, SessionRights rights) : Anchor.IServer, IDisposable
 {
     /// <summary>Returns the children that the session can read, or that lead to such anchors.</summary>

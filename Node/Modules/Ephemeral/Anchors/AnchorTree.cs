@@ -6,10 +6,10 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>
-/// The registers of a node. Changes are atomic. Invariant: a register other than the root exists exactly while it is referenced, has a
-/// value, or has a child. Safe for concurrent use.
+/// The registers (anchors) of a node: named slots in a tree that hold data or a capability. Changes are atomic. Invariant: a register other
+/// than the root exists exactly while it is referenced, has a value, or has a child. Safe for concurrent use.
 /// </summary>
-/// <param name="bytesMax">Its part of the memory budget.</param>
+/// <param name="bytesMax">The part of the node's memory budget that the registers may use.</param>
 internal sealed class AnchorTree(long bytesMax = long.MaxValue)
 {
     private readonly Lock _lock = new();
@@ -75,7 +75,7 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
         }
     }
 
-    /// <summary>Holds a register once more.</summary>
+    /// <summary>Adds a reference to a register.</summary>
     public AnchorNode Hold(AnchorNode node)
     {
         lock (_lock)
@@ -86,7 +86,7 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
         }
     }
 
-    /// <summary>Lets go of a register.</summary>
+    /// <summary>Releases a reference to a register.</summary>
     public void Release(AnchorNode node)
     {
         lock (_lock)
@@ -123,7 +123,7 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
     public bool TryExchange(AnchorNode node, in Register expected, in Register value) =>
         TryReplace(node, value, expected, static (node, expected) => node.Value.IsSame(expected));
 
-    /// <summary>Replaces the value if it still has a version. Takes ownership of the new value if it succeeds.</summary>
+    /// <summary>Replaces the value if the register still has the given version. Takes ownership of the new value if it succeeds.</summary>
     public bool TryUpdate(AnchorNode node, ulong version, in Register value) =>
         TryReplace(node, value, version, static (node, version) => node.Version == version);
 

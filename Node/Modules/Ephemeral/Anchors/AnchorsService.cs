@@ -5,7 +5,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>The registers of all nodes, and sessions with those nodes.</summary>
+/// <summary>The service for anchors: the named slots in the memory of all nodes, and sessions with those nodes.</summary>
 /// <param name="hosts">The nodes of the cluster.</param>
 /// <param name="budget">The memory of the node.</param>
 internal sealed class AnchorsService(IHosts hosts, MemoryBudget budget) : ISessionService

@@ -5,7 +5,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>The root of all anchors, for one session. Its children are the nodes of the cluster. It has no value.</summary>
+/// <summary>
+/// The root of the tree of anchors (named slots for data or a capability), for one session. Its children are the nodes of the cluster. It
+/// has no value.
+/// </summary>
 internal sealed class ClusterAnchorServer(AnchorScope scope) : Anchor.IServer, IDisposable
 {
     private readonly AnchorScope _scope = scope.Use();

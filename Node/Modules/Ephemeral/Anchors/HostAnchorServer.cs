@@ -6,7 +6,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>
-/// A node of the cluster as an anchor. Its children are the registers of that node. Its value is a read-only session with the node.
+/// A node of the cluster as an anchor (a named slot in a tree). Its children are that node's own anchors. Its value, which cannot be
+/// overwritten, is a session with the node.
 /// </summary>
 internal sealed class HostAnchorServer(AnchorScope scope, PeerId peer) : Anchor.IServer, IDisposable
 {

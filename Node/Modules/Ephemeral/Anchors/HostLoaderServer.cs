@@ -4,7 +4,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>The permission to use a node, restricted to the services of the session that found it.</summary>
+/// <summary>
+/// Loads the value of a node's entry in the tree of anchors: a session with that node, restricted to the services of the session that found
+/// the entry.
+/// </summary>
 internal sealed class HostLoaderServer(AnchorScope scope, PeerId peer) : Anchor.Loader.IServer, IDisposable
 {
     private readonly AnchorScope _scope = scope.Use();

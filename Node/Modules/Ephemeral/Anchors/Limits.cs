@@ -1,6 +1,6 @@
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>The limits of anchors, each with its unit and its reason.</summary>
+/// <summary>The limits of anchors (named slots in a node's memory), each with its unit and its reason.</summary>
 internal static class Limits
 {
     /// <summary>Characters of an anchor path, as for a file path on Linux.</summary>

@@ -3,7 +3,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>The permission to read a register.</summary>
+/// <summary>The capability to read one anchor (a named slot in a node's memory).</summary>
 internal sealed class LoaderServer(AnchorTree tree, AnchorNode node) : Anchor.Loader.IServer, IDisposable
 {
     public ValueTask LoadAsync(CallContext<Anchor.Loader.LoadParams.Reader, Anchor.Loader.LoadResults.Builder> call)

@@ -4,7 +4,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>The value of a register: nothing, bytes, or a reference. Owns the reference.</summary>
+/// <summary>
+/// The value of an anchor (a named slot in a node's memory): nothing, bytes, or a reference to a capability. Owns the reference.
+/// </summary>
 internal readonly struct Register : IDisposable
 {
     private readonly byte[]? _data;

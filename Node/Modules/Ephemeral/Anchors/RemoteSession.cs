@@ -27,7 +27,7 @@ internal sealed class RemoteSession : IDisposable
 
     public RemoteNode Remote { get; }
 
-    /// <summary>The root anchor of the other node. Borrowed.</summary>
+    /// <summary>The root of the other node's tree of anchors (named slots in memory). Borrowed.</summary>
     public Anchor.Client Anchor => _session.Wire.Anchor;
 
     /// <summary>Writes the granted part of the session to a message.</summary>

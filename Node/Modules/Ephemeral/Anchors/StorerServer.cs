@@ -4,7 +4,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>The permission to write a register.</summary>
+/// <summary>The capability to write one anchor (a named slot in a node's memory).</summary>
 internal sealed class StorerServer(AnchorTree tree, AnchorNode node, PeerId account) : Anchor.Storer.IServer, IDisposable
 {
     public ValueTask StoreAsync(CallContext<Anchor.Storer.StoreParams.Reader, Anchor.Storer.StoreResults.Builder> call)

@@ -4,7 +4,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>The permission to read and write a register in one step.</summary>
+/// <summary>The capability to read and write one anchor (a named slot in a node's memory) atomically.</summary>
 internal sealed class SwapperServer(AnchorTree tree, AnchorNode node, PeerId account) : Anchor.Swapper.IServer, IDisposable
 {
     public ValueTask SwapAsync(CallContext<Anchor.Swapper.SwapParams.Reader, Anchor.Swapper.SwapResults.Builder> call)

@@ -3,5 +3,5 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Channels;
 
-/// <summary>All permissions on a channel.</summary>
+/// <summary>The capability with all permissions on a channel.</summary>
 internal sealed class ChanServer(LiveChannel channel) : ChannelServer(channel), Chan.IServer<PointerReader, PointerBuilder>;

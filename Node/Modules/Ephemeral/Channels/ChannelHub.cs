@@ -5,8 +5,8 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Channels;
 
-/// <summary>The total resources of a node's channels. Safe for concurrent use.</summary>
-/// <param name="bytesMax">Its part of the memory budget.</param>
+/// <summary>Enforces the limits on the number and the total size of a node's channels. Safe for concurrent use.</summary>
+/// <param name="bytesMax">The part of the node's memory budget that the channels may use.</param>
 internal sealed class ChannelHub(long bytesMax = long.MaxValue)
 {
     private readonly SharedQuota _count = new(ExceededLimit.Of(Limits.ChannelsMax), "channels");
@@ -43,12 +43,12 @@ internal sealed class ChannelHub(long bytesMax = long.MaxValue)
     }
 
     /// <summary>Adds the size of a value.</summary>
-    /// <exception cref="RpcException">There would be too many.</exception>
+    /// <exception cref="RpcException">The channels would exceed their limit on bytes.</exception>
     internal void Add(in PeerId account, long bytes) => _bytes.Take(account, bytes);
 
     /// <summary>Subtracts the size of a value.</summary>
     internal void Remove(in PeerId account, long bytes) => _bytes.Return(account, bytes);
 
-    /// <summary>A channel is gone.</summary>
+    /// <summary>Subtracts a channel that no longer exists.</summary>
     internal void Remove(in PeerId account) => _count.Return(account, 1);
 }

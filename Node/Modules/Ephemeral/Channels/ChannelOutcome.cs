@@ -18,6 +18,6 @@ internal enum ChannelOutcome
     /// <summary>The channel is closed.</summary>
     Closed,
 
-    /// <summary>Too many wait already.</summary>
+    /// <summary>Too many sends or receives already wait at the channel.</summary>
     Refused,
 }

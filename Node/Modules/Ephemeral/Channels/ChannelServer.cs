@@ -14,7 +14,7 @@ internal abstract class ChannelServer(LiveChannel channel) : IDisposable
     )
     {
         var value = HeldValue.From(call.Params.Value);
-        // From here on, the channel counts the value.
+        // Release the call's memory now: from here on, the copy of the value counts against the channel's limits.
         call.Untyped.ReleaseParams();
         return _channel.SendAsync(value, call.Cancellation);
     }

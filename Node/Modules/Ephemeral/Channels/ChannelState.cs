@@ -191,7 +191,7 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
             Settle(send, ChannelOutcome.Done);
         }
 
-        // A value that a receiver has been given may still be returned.
+        // On a closed channel, fail the waiting receives only once no value is handed out, because such a value may still be returned.
         while (IsClosed && _handed == 0 && _receivers.First is { } left)
         {
             Serve(left.Value, ChannelOutcome.Closed);

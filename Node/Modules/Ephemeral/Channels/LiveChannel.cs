@@ -68,7 +68,9 @@ internal sealed class LiveChannel(ChannelHub hub, PeerId account, int itemsMax, 
     }
 
     /// <summary>Sends a value, and takes ownership of it.</summary>
-    /// <exception cref="RpcException">The channel is closed, too many sends wait, or the call was canceled in time.</exception>
+    /// <exception cref="RpcException">
+    /// The channel is closed, too many sends wait, or the call was canceled before the value was sent.
+    /// </exception>
     public async ValueTask SendAsync(HeldValue value, CancellationToken cancellationToken)
     {
         var send = new PendingSend(value);
@@ -89,7 +91,7 @@ internal sealed class LiveChannel(ChannelHub hub, PeerId account, int itemsMax, 
     /// <param name="take">Copies the value to its destination.</param>
     /// <param name="cancellationToken">Cancels the receive.</param>
     /// <exception cref="RpcException">
-    /// The channel is closed and empty, too many receives wait, or the call was canceled in time.
+    /// The channel is closed and empty, too many receives wait, or the call was canceled before a value was taken.
     /// </exception>
     public async ValueTask ReceiveAsync(Action<HeldValue> take, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ internal static class Limits
     /// <summary>Bytes that a subscription takes besides its call: its queue, its stream, and the message that it is sending.</summary>
     public const int SubscriptionBytes = 8 << 10;
 
-    /// <summary>Subscriptions of one node, or fewer in a small budget. Further ones fail as overloaded.</summary>
+    /// <summary>Subscriptions of one node, or fewer if its memory budget is small. Further ones fail as overloaded.</summary>
     public const int SubscriptionsMax = 16_384;
 
     /// <summary>Bytes that all subscriptions of one node keep for slow consumers. Further messages are dropped and counted.</summary>

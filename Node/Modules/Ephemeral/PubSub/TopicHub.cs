@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.PubSub;
 
 /// <summary>The subscriptions of a node, and the publication of its messages. Safe for concurrent use.</summary>
 /// <param name="publish">Sends a message to the cluster, including this node.</param>
-/// <param name="bytesMax">Its part of the memory budget.</param>
+/// <param name="bytesMax">The part of the node's memory budget that the subscriptions may use.</param>
 [SuppressMessage("Design", "CA1001", Justification = "Publications can outlast the node, and the semaphore has no wait handle.")]
 internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish, long bytesMax = long.MaxValue)
 {
@@ -46,7 +46,7 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
         }
 
         using var span = Watch(topic, data.Length);
-        // Publications wait here, so that they do not delay the frames of other nodes.
+        // Publications wait here, so that they do not fill the gossip loop and delay its messages from other nodes.
         await _permits.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -76,7 +76,7 @@ internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish,
 
             foreach (var queue in queues)
             {
-                // Counted first, because the reader may take it at once.
+                // Count the bytes before enqueueing, because the reader may take the message at once.
                 var bytes = message.Data.Length + Limits.MessageOverheadBytes;
                 var fits = _bytes.TryTake(queue.Account, bytes);
                 if (!fits || !queue.TryEnqueue(message.Data))

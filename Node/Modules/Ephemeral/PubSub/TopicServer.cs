@@ -12,8 +12,8 @@ internal sealed class TopicServer(TopicHub hub, TokenBucketLimiter limiter, stri
     public async ValueTask PublishAsync(CallContext<Topic.PublishParams.Reader, StreamResult.Builder> call)
     {
         rights.Require(ServiceNames.PubSub, GrantText.Publish, name);
-        // Later calls of this stream wait too, and its window makes the publisher wait. So a publisher that is too fast is slowed down
-        // instead of refused.
+        // Later calls of this stream wait too, and the stream's flow-control window makes the publisher wait. So a publisher that is too
+        // fast is slowed down instead of refused.
         await limiter.WaitAsync(1, call.Cancellation).ConfigureAwait(false);
         await hub.PublishAsync(name, call.Params.Msg.ToArray(), call.Cancellation).ConfigureAwait(false);
     }

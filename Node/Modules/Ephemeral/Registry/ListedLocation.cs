@@ -17,7 +17,7 @@ internal sealed class ListedLocation(HeldValue value, PeerId account)
     /// <summary>Its approximate memory in bytes.</summary>
     public long Bytes => value.Bytes;
 
-    /// <summary>Adds a reference. The caller must know that there is one.</summary>
+    /// <summary>Adds a reference. The caller must ensure that the count is still above zero.</summary>
     public ListedLocation AddRef()
     {
         Invariant.Check(Interlocked.Increment(ref _readers) > 1);

@@ -4,7 +4,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Registry;
 
-/// <summary>The answer of one node. Owns the answer.</summary>
+/// <summary>One node's answer to a search for the providers of a service. Owns the RPC answer.</summary>
 internal sealed class NodeProviders : IDisposable
 {
     private readonly Answer<Protocol.Wire.Registry.ListResults.Reader, NoPipeline> _answer;

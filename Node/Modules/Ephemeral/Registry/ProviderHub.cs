@@ -8,7 +8,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Registry;
 
-/// <summary>The providers that this node lists. Safe for concurrent use.</summary>
+/// <summary>
+/// This node's part of the service registry: the service locations that providers have registered here. Safe for concurrent use.
+/// </summary>
 internal sealed class ProviderHub
 {
     private readonly Lock _lock = new();
@@ -84,7 +86,7 @@ internal sealed class ProviderHub
         }
     }
 
-    /// <exception cref="RpcException">Its time is over.</exception>
+    /// <exception cref="RpcException">The entry has expired.</exception>
     public void Renew(ulong id, uint ttl)
     {
         lock (_lock)

@@ -50,7 +50,7 @@ internal sealed class ProviderTable<T>(int entriesMax)
         return true;
     }
 
-    /// <summary>Gives an entry another end.</summary>
+    /// <summary>Gives an entry a new expiry time.</summary>
     /// <returns>False if the entry has already expired.</returns>
     public bool TryRenew(ulong id, long until, long now)
     {

@@ -99,7 +99,7 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
                     return;
                 }
 
-                // One at a time. If the client is slow, the other answers wait.
+                // Send one node's answer at a time. If the client is slow, the other answers wait.
                 await mutex.WaitAsync(stop).ConfigureAwait(false);
                 try
                 {

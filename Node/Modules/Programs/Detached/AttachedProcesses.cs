@@ -11,7 +11,10 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>The processes that clients run on a node. Nothing can restart them elsewhere. Safe for concurrent use.</summary>
+/// <summary>
+/// The attached processes of a node: those that end with the client session that started them. Nothing can restart them elsewhere. Safe for
+/// concurrent use.
+/// </summary>
 internal sealed class AttachedProcesses(ModuleContext node, Lazy<ProcessTable> table)
 {
     public void WriteOwn(ProgramService.LocalAttachedResults.Builder results)
@@ -26,7 +29,7 @@ internal sealed class AttachedProcesses(ModuleContext node, Lazy<ProcessTable> t
         }
     }
 
-    /// <summary>Names those that a drain leaves on a node.</summary>
+    /// <summary>Lists the attached processes that would stay on a node that is being drained.</summary>
     public async Task<IEnumerable<Effect>> AssessAsync(NodeLoss loss, CancellationToken stop)
     {
         if (loss.Kind != LossKind.Drain || !node.Hosts.List().Contains(loss.Peer))
@@ -41,7 +44,7 @@ internal sealed class AttachedProcesses(ModuleContext node, Lazy<ProcessTable> t
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unsupported)
         {
-            // The node lacks the module.
+            // The node does not have the programs module.
             return [];
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException && !stop.IsCancellationRequested)

@@ -5,8 +5,8 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// A caller that passes rights on to a detached program. The program runs with the account of its owner, so the policy limits it anyway.
-/// Any further restriction of the caller's session must be stored in the program's grants.
+/// A caller that passes rights on to a detached program (one that the cluster keeps running). The program runs with the account of its
+/// owner, so the policy limits it anyway. Any further restriction of the caller's session must be stored in the program's grants.
 /// </summary>
 /// <param name="Rights">The caller's session.</param>
 /// <param name="Services">The only services of a caller that is itself a program; null for a client.</param>
@@ -25,7 +25,7 @@ internal sealed record Delegator(SessionRights Rights, IReadOnlyList<string>? Se
 
     public bool Has(string service) => Rights.Includes(service) && Services?.Contains(service) != false;
 
-    /// <exception cref="WetwareException">It lacks a right that the instance needs.</exception>
+    /// <exception cref="WetwareException">The caller is missing a right that the instance needs.</exception>
     public void RequireStart(Slot slot)
     {
         Rights.Require(ServiceNames.Detach, GrantText.Write, slot.Program.Name);

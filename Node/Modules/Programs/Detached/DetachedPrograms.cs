@@ -1,6 +1,9 @@
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>The parts of a node for detached programs. They exist from the first call, or the first program of the cluster.</summary>
+/// <summary>
+/// The parts of a node for detached programs (those that the cluster keeps running). They are created at the first call, or when the
+/// cluster gets its first such program.
+/// </summary>
 internal sealed record DetachedPrograms(
     ProgramStore Store,
     ProgramAdmin Admin,

@@ -8,8 +8,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Finds private folders by asking their nodes. The replicated states are not enough, because an instance that moves leaves its folder
-/// behind. Safe for concurrent use.
+/// Finds the private folders (on-disk storage) of detached programs by asking their nodes. The replicated states are not enough, because an
+/// instance that moves leaves its folder behind. Safe for concurrent use.
 /// </summary>
 internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
 {

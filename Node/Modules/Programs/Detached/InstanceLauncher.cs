@@ -12,7 +12,8 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Starts the process of an instance with the current rights of its owner, and gives it its anchor and its name. Safe for concurrent use.
+/// Starts the process for one instance of a detached program, with the current rights of the program's owner. Stores the process in its
+/// anchor (a named slot in the node's memory), and registers its name. Safe for concurrent use.
 /// </summary>
 internal sealed class InstanceLauncher(
     ModuleContext node,
@@ -34,7 +35,7 @@ internal sealed class InstanceLauncher(
             .ConfigureAwait(false);
     }
 
-    /// <exception cref="WetwareException">The owner lacks a right or a quota, or the module does not load.</exception>
+    /// <exception cref="WetwareException">The owner is missing a right or has exceeded a quota, or the module does not load.</exception>
     public async Task<Run> StartAsync(Slot slot, SlotLock? held, OutputTail output, Action<bool> folderFull, CancellationToken stop)
     {
         var (program, spec) = (slot.Program, slot.Program.Spec);

@@ -8,7 +8,10 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>Keeps one instance of a detached program running on this node, until its specification changes or its lock is lost.</summary>
+/// <summary>
+/// Keeps one instance of a detached program (one that outlives its starter) running on this node, until its specification changes or its
+/// lock is lost.
+/// </summary>
 internal sealed class InstanceRunner(
     Slot slot,
     ModuleContext node,
@@ -84,7 +87,7 @@ internal sealed class InstanceRunner(
 
     private async Task RepeatAsync(CancellationToken stop)
     {
-        // An instance with a lock gives up after some failed starts, because another node may have what this one lacks.
+        // An instance with a lock gives up after some failed starts, because another node may have what this one is missing.
         for (var blocked = 0; _lock is null || blocked < Limits.FailuresMax; )
         {
             try

@@ -8,12 +8,14 @@ using Wetware.Membership.Routing;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Finds out which nodes lack the programs module. Gossip does not say, so each node is asked once after each of its starts. Safe for
-/// concurrent use.
+/// Finds out which nodes are "lean", meaning that they run without the programs module. Gossip does not say, so each node is asked once
+/// after each of its starts. Safe for concurrent use.
 /// </summary>
 internal sealed class LeanNodes(IHosts hosts, TimeProvider time)
 {
-    /// <summary>Whether each run of a node lacks the module. Also false while its answer is outstanding.</summary>
+    /// <summary>
+    /// For each node and each start of its process: whether it runs without the module. Also false while its answer is outstanding.
+    /// </summary>
     private readonly ConcurrentDictionary<(PeerId Peer, ServerId Server), bool> _isLean = new();
 
     public HashSet<PeerId> Among(RoutingSnapshot nodes)

@@ -1,6 +1,6 @@
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>The limits of detached programs.</summary>
+/// <summary>The limits of detached programs, which the cluster stores and keeps running.</summary>
 internal static class Limits
 {
     /// <summary>
@@ -17,7 +17,7 @@ internal static class Limits
     /// <summary>Bytes of an instance's output that its node keeps. Older ones are dropped.</summary>
     public const int OutputBytesMax = 64 << 10;
 
-    /// <summary>The number of nodes that store a copy of a program's module.</summary>
+    /// <summary>The number of nodes that store a copy of a program's WebAssembly module.</summary>
     public const int ModuleReplicas = 3;
 
     /// <summary>After this many short runs or failed starts in a row, the program gets a health condition.</summary>

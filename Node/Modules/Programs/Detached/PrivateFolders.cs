@@ -14,7 +14,7 @@ internal sealed class PrivateFolders(string root, long bytesMax)
 {
     private readonly Lock _lock = new();
 
-    /// <summary>Reserves the room of an instance that does not run, and returns its folder.</summary>
+    /// <summary>Reserves disk space for an instance that is not running, and returns its folder.</summary>
     /// <exception cref="WetwareException">The node has no room.</exception>
     public string Open(Slot slot)
     {

@@ -9,7 +9,9 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>Creates, changes and removes the specifications of detached programs. Safe for concurrent use.</summary>
+/// <summary>
+/// Creates, changes and removes the specifications of detached programs (those that the cluster keeps running). Safe for concurrent use.
+/// </summary>
 internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, ProgramModules modules, NameBook names, long folderBytesMax)
 {
     // This node makes one change at a time. Concurrent changes would conflict, and make each other start again.

@@ -3,7 +3,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>Derives health conditions from the replicated states, so that each node reports the programs of all.</summary>
+/// <summary>
+/// Derives health conditions from the replicated states of detached programs, so that each node reports on the programs of all nodes.
+/// </summary>
 internal sealed class ProgramConditions
 {
     private Dictionary<string, TimeSpan> _pendingSince = [];

@@ -8,7 +8,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>Assesses what the loss of a node, or a change of rights, would do to the detached programs and their private folders.</summary>
+/// <summary>
+/// Assesses what the loss of a node, or a change of rights, would do to the detached programs (those that the cluster keeps running) and
+/// their private folders.
+/// </summary>
 internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders)
 {
     private readonly LeanNodes _lean = new(node.Hosts, node.Time);

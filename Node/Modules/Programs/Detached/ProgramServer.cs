@@ -8,7 +8,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>The detached programs for one session. Grants name programs, such as <c>detach.write=shop/*</c>.</summary>
+/// <summary>
+/// Serves the detached programs (those that the cluster keeps running) to one session. Grants name programs, such as
+/// <c>detach.write=shop/*</c>.
+/// </summary>
 internal sealed class ProgramServer(ModuleContext node, Lazy<DetachedPrograms> programs, Delegator caller) : ProgramService.IServer
 {
     private ProgramStore Store => programs.Value.Store;

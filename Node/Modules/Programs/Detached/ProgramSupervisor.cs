@@ -8,7 +8,7 @@ namespace Wetware.Host.Services.Detached;
 
 /// <summary>
 /// Makes this node run its share of the detached programs. Each round compares the runners with the node's own replica, and waits for no
-/// other node. So programs without a lock keep running, and restart, while there is no majority.
+/// other node. So programs whose instances need no lock keep running, and restart, while there is no majority.
 /// </summary>
 internal sealed class ProgramSupervisor : IAsyncDisposable
 {
@@ -77,7 +77,8 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
     {
         if (_started is null)
         {
-            // While the node was down, a program may have been removed, or its owner revoked. This also brings the replica up to date.
+            // While the node was down, a program may have been removed, or its owner revoked. So read the current state first, which also
+            // brings the local replica up to date.
             await _node.Accounts.RefreshAsync().ConfigureAwait(false);
             _started = _node.Time.GetTimestamp();
         }

@@ -4,7 +4,9 @@ using Wetware.Membership.Routing;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>The nodes, the reported states of instances, and the holders of their locks at one moment. Immutable.</summary>
+/// <summary>
+/// A snapshot for detached programs: the nodes, the reported states of instances, and the holders of their locks at one moment. Immutable.
+/// </summary>
 internal sealed class ProgramSurvey(
     RoutingSnapshot nodes,
     HashSet<PeerId> lean,
@@ -21,8 +23,8 @@ internal sealed class ProgramSurvey(
     public bool IsLeaving(PeerId node) => leaving.Count > 0 && leaving.Contains(NodeName.Of(node));
 
     /// <summary>
-    /// The known nodes on which a program may run. For a program with a count, drained and removed nodes are left out, unless there is no
-    /// other node or the program has private folders.
+    /// The known nodes on which a program may run. For a program with a fixed count of instances, drained and removed nodes are left out,
+    /// unless there is no other node or the program has private folders.
     /// </summary>
     public List<PeerId> NodesOf(StoredProgram program)
     {

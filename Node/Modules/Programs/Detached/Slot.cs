@@ -11,8 +11,8 @@ internal readonly record struct Slot(StoredProgram Program, int Index, PeerId No
     public bool HasLock => Program.Spec.Count > 0;
 
     /// <summary>
-    /// The key of the instance's lock. It has the program's name and not its id, so that a new program with the same name waits until the
-    /// old one has stopped.
+    /// The key of the instance's lock. It contains the program's name and not its id, so that a new program with the same name waits until
+    /// the old one has stopped.
     /// </summary>
     public string LockKey => $"{Locks}{Program.Name} {Index}";
 
@@ -21,7 +21,9 @@ internal readonly record struct Slot(StoredProgram Program, int Index, PeerId No
     /// <summary>Its name in the registry of processes.</summary>
     public string Name => HasLock || !Program.Node.IsNone ? WithIndex(Program.Name) : $"{Program.Name}/{NodeName.Of(Node)}";
 
-    /// <summary>The path of the instance's anchor, relative to its node; null if it has none.</summary>
+    /// <summary>
+    /// The path of the instance's anchor (the named slot that holds its process), relative to its node; null if it has none.
+    /// </summary>
     public string? Anchor => Program.Spec.Anchor.Length > 0 ? WithIndex(Program.Spec.Anchor) : null;
 
     private string WithIndex(string path) => Program.Spec.Count > 1 ? $"{path}/{Index}" : path;

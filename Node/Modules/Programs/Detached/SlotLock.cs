@@ -6,8 +6,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// The lock of an instance: a reserved key with a time to live, whose first revision is the fencing token. It has the timing of a
-/// <see cref="LockHandle"/>, but no session can reach it. Invariant: <see cref="IsHeld"/> is false before the key can expire.
+/// The lock of one instance of a detached program: a reserved key with a time to live, whose first revision is the fencing token. It has
+/// the timing of a <see cref="LockHandle"/>, but no session can reach it. Invariant: <see cref="IsHeld"/> is false before the key can
+/// expire.
 /// </summary>
 internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueueCommands commands, TimeProvider time) : IAsyncDisposable
 {

@@ -4,8 +4,9 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Decides when this node asks for the free lock of an instance. All nodes rank the candidates in the same way, and a node waits longer the
-/// lower its rank is. So instances spread without a coordinator. If two nodes ask anyway, only one gets the lock.
+/// Decides when this node asks for the free lock of an instance (a slot) of a detached program. All nodes rank the candidates in the same
+/// way, and a node waits longer the lower its rank is. So instances spread without a coordinator. If two nodes ask anyway, only one gets
+/// the lock.
 /// </summary>
 internal sealed class SlotPlacement(PeerId self)
 {
@@ -23,7 +24,7 @@ internal sealed class SlotPlacement(PeerId self)
     private Dictionary<(ulong Revision, int Index), TimeSpan> _freeSince = [];
 
     /// <summary>Returns the slots whose locks this node should take now.</summary>
-    /// <param name="programs">The programs with a count that may run here.</param>
+    /// <param name="programs">The programs with a fixed count of instances that may run on this node.</param>
     /// <param name="survey">The cluster.</param>
     /// <param name="now">The time since the node has first read the programs.</param>
     public List<Slot> Choose(IEnumerable<StoredProgram> programs, ProgramSurvey survey, TimeSpan now)

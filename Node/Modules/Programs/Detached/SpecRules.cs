@@ -6,7 +6,7 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>What a specification must satisfy, whatever the state of the cluster.</summary>
+/// <summary>Checks the specification of a detached program against the rules that do not depend on the state of the cluster.</summary>
 internal static class SpecRules
 {
     private const long FolderBytesMin = 8 << 10;

@@ -7,11 +7,11 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>A detached program in the replicated keys.</summary>
+/// <summary>A detached program (one that the cluster keeps running), as it is stored in the replicated keys.</summary>
 /// <param name="Spec">Invariant: it has passed <see cref="SpecRules"/>, and its node is empty or a peer id.</param>
 /// <param name="Owner">The account whose rights apply.</param>
-/// <param name="Certificate">With which nodes admit the owner.</param>
-/// <param name="SessionLimits">The limits for programs to which its starter's session had restricted itself.</param>
+/// <param name="Certificate">The certificate with which nodes admit the owner.</param>
+/// <param name="SessionLimits">The limits on programs by which the starting session was restricted.</param>
 /// <param name="Id">Random, so that a later program with the same name does not get its folders.</param>
 /// <param name="ModuleBytes">The size of its module.</param>
 internal sealed record StoredProgram(

@@ -3,7 +3,7 @@ namespace Wetware.Host.Services.Names;
 /// <summary>The limits of the registry of processes.</summary>
 internal static class Limits
 {
-    /// <summary>Bytes of a name or an environment, so that both fit a key. Longer ones are refused.</summary>
+    /// <summary>Bytes of a name or an environment (a namespace for names), so that both fit a key. Longer ones are refused.</summary>
     public const int NameBytesMax = 255;
 
     /// <summary>Names in the cluster, because nodes read all of them when a named process ends. Further ones are refused.</summary>

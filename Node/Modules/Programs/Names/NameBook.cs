@@ -7,8 +7,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Names;
 
 /// <summary>
-/// The names of processes in the replicated keys. A node with named processes renews one lease for all of them. A name counts only while
-/// that lease exists. A path is an environment, a slash and a name. Safe for concurrent use.
+/// The names of processes in the replicated keys. A node with named processes renews one lease for all of them. A name is valid only while
+/// that lease exists. A path is an environment (a namespace), a slash and a name. Safe for concurrent use.
 /// </summary>
 internal sealed class NameBook(ReservedKeys keys)
 {

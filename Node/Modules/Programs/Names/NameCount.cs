@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Names;
 
 /// <summary>
-/// Limits the number of names in the cluster and in each environment. It counts the names that the last sweep has read, plus the puts of
-/// this node that the sweep may have missed. Safe for concurrent use.
+/// Limits the number of names in the cluster and in each environment (namespace). It counts the names that the last sweep (a periodic scan
+/// of all names) has read, plus the puts of this node that the sweep may have missed. Safe for concurrent use.
 /// </summary>
 internal sealed class NameCount
 {

@@ -9,7 +9,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>The environment that a program gets through its socket. Owns the executor.</summary>
+/// <summary>
+/// The bootstrap capability that a program gets through its socket. Owns the executor, the capability that starts programs.
+/// </summary>
 /// <param name="process">The program.</param>
 /// <param name="session">The session that the program was started with.</param>
 /// <param name="executor">Starts children of the program.</param>

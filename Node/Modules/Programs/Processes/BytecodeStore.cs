@@ -28,7 +28,7 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
 
     public ProgramCompiler Compiler { get; } = new(options, logger ?? NullLogger.Instance, shares);
 
-    /// <summary>Reads a blob of at most so many bytes; null outside a node.</summary>
+    /// <summary>Reads a blob of at most the given number of bytes; null outside a node.</summary>
     public Func<Cid, long, CancellationToken, Task<byte[]>>? ReadBlob { get; set; }
 
     /// <summary>Stores a copy. Returns null if it is larger than the whole cache.</summary>

@@ -7,8 +7,8 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// What runs in a new instance: the start function of the module, and then an exported function with numeric arguments, if the caller has
-/// named one.
+/// What runs in a new instance of a WebAssembly module: the start function of the module, and then an exported function with numeric
+/// arguments, if the caller has named one.
 /// </summary>
 internal sealed class EntryPoint(string? start, string? function, Value[] arguments)
 {
@@ -18,7 +18,7 @@ internal sealed class EntryPoint(string? start, string? function, Value[] argume
     /// <summary>The entry of an ordinary program.</summary>
     public static EntryPoint Main { get; } = new(Command, null, []);
 
-    /// <exception cref="WetwareException">The module lacks the function, or the function takes other arguments.</exception>
+    /// <exception cref="WetwareException">The module does not export the function, or the function takes other arguments.</exception>
     public static EntryPoint Of(IModule module, string function, string[] texts)
     {
         if (function.Length == 0)

@@ -5,8 +5,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// The executors of other nodes that one program uses. Each is leased for that program: what the program starts through it is killed when
-/// the program ends, or when a connection in between is lost. Safe for concurrent use.
+/// The executors (capabilities that start programs) of other nodes that one program uses. Each is leased for that program: what the program
+/// starts through it is killed when the program ends, or when a connection in between is lost. Safe for concurrent use.
 /// </summary>
 internal sealed class ExecutorLeases : IDisposable
 {

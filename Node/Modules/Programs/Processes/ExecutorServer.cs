@@ -11,7 +11,7 @@ using TextReader = Wetware.Capnp.TextReader;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>Runs the programs of one group.</summary>
+/// <summary>Serves an executor: the capability that starts programs. The programs that it starts form one process group.</summary>
 /// <param name="table">The programs of the node.</param>
 /// <param name="bytecode">The bytecode of the node.</param>
 /// <param name="group">The group of the programs that it starts.</param>

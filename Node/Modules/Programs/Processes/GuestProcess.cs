@@ -72,7 +72,7 @@ internal sealed class GuestProcess : IDisposable
     /// <param name="ended">Called once on that thread when the program has ended.</param>
     public void Start(Action<GuestProcess> ended) => GuestThread.Create(() => RunAndFinish(ended), _limits).Start();
 
-    /// <summary>Releases the memory. The program must not be running. It calls this itself when it ends.</summary>
+    /// <summary>Releases the memory. The program must not be running. The program's thread calls this when the program ends.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -82,7 +82,7 @@ internal sealed class GuestProcess : IDisposable
         }
     }
 
-    /// <summary>Stops the program at its next call, loop or wait. Does nothing if it has ended.</summary>
+    /// <summary>Stops the program at its next function call, loop iteration or wait. Does nothing if it has ended.</summary>
     /// <param name="quota">The quota that it has exceeded, which ends it like a trap; null for a plain kill.</param>
     public void Kill(string? quota = null)
     {

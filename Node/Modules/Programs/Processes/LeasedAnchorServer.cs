@@ -5,8 +5,9 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// An anchor for one program. Sessions that the program finds at or below it contain only the services that the program was granted, and
-/// their executors are leased to it. Owns the anchor.
+/// Wraps an anchor (a named slot in a node's memory) for one program. Sessions that the program finds at or below it contain only the
+/// services that the program was granted, and their executors (capabilities that start programs) are leased to it, so they end with it.
+/// Owns the anchor.
 /// </summary>
 internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases leases, Func<string, bool> isGranted)
     : Anchor.IServer,
@@ -14,7 +15,7 @@ internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases le
 {
     /// <summary>Wraps an anchor.</summary>
     /// <param name="anchor">Borrowed; null is wrapped as null.</param>
-    /// <param name="leases">The program's.</param>
+    /// <param name="leases">The executor leases of the program.</param>
     /// <param name="isGranted">Whether the program has the service with a name.</param>
     public static Anchor.Client Wrap(Anchor.Client anchor, ExecutorLeases leases, Func<string, bool> isGranted) =>
         anchor.Capability.IsNull ? anchor.AddRef() : Anchor.Client.Serve(new LeasedAnchorServer(anchor.AddRef(), leases, isGranted));

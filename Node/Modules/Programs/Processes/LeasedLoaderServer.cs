@@ -6,8 +6,9 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// A program's permission to read a register. A session that it finds there contains only the services that the program was granted,
-/// and its executor is leased to the program. Owns the loader.
+/// A program's capability to read an anchor (a named slot in a node's memory). A session that the program finds there contains only the
+/// services that the program was granted. The session's executor, which starts programs, is leased to the program, and so ends with it.
+/// Owns the loader.
 /// </summary>
 internal sealed class LeasedLoaderServer(Anchor.Loader.Client loader, ExecutorLeases leases, Func<string, bool> isGranted)
     : Anchor.Loader.IServer,

@@ -4,7 +4,8 @@ namespace Wetware.Host.Services.Processes;
 internal static class Limits
 {
     /// <summary>
-    /// The length of a chain of leased executors. A program needs one lease for each node in between. Longer chains are refused.
+    /// The longest chain of executors (capabilities that start programs) that are leased from one another. A program needs one lease for
+    /// each node in between. Longer chains are refused.
     /// </summary>
     public const int ExecutorDepthMax = 16;
 
@@ -41,7 +42,7 @@ internal static class Limits
     /// <summary>Seconds after which a compilation counts as long. A hostile module can delay the short ones by no more than this.</summary>
     public const int ShortCompileSeconds = 2;
 
-    /// <summary>Bytes that a compilation gets even on a small machine, because programs of a few megabytes need them.</summary>
+    /// <summary>Bytes of memory that a compilation gets even on a small host, because programs of a few megabytes need them.</summary>
     public const long CompileBytesMin = 384 << 20;
 
     /// <summary>Modules that wait to be compiled in advance. Further ones are compiled when they start.</summary>
@@ -71,10 +72,10 @@ internal static class Limits
     /// <summary>Milliseconds between two checks of the quotas. In this time, a program can fill about half a gigabyte of memory.</summary>
     public const int QuotaMilliseconds = 250;
 
-    /// <summary>Leases that the host renews for one program. Further ones are refused.</summary>
+    /// <summary>Message leases that the host renews for one program. Further ones are refused.</summary>
     public const int ProgramLeasesMax = 64;
 
-    /// <summary>Bytes of the leased messages of a program, which the host keeps too. From there on, further leases are refused.</summary>
+    /// <summary>Bytes of the leased messages of a program, which the host keeps too. At this limit, further leases are refused.</summary>
     public const int ProgramLeaseBytesMax = 4 << 20;
 
     /// <summary>Accounts whose programs are time-sliced separately. Further accounts share these run queues.</summary>

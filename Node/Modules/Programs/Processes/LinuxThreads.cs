@@ -38,7 +38,7 @@ internal static unsafe partial class LinuxThreads
         }
     }
 
-    /// <summary>Whether a thread runs or waits for a processor, and the pages that it has touched for the first time.</summary>
+    /// <summary>Whether a thread runs or waits for a processor, and its number of minor page faults.</summary>
     public static (bool IsRunnable, long PageFaults) Status(int thread)
     {
         try
@@ -98,7 +98,7 @@ internal static unsafe partial class LinuxThreads
     }
 
     /// <summary>
-    /// Gives the current thread a longer time slice. From Linux 6.12 on, threads with a shorter one then preempt it when they wake.
+    /// Gives the current thread a longer time slice. From Linux 6.12 on, threads with a shorter slice then preempt it when they wake.
     /// </summary>
     public static void LengthenSlice()
     {

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// The programs that were started through one executor. When the executor is released, the group ends and its programs are killed. A leased
-/// group is inside the group that it was leased from: it has the same owner and budget, and ends with it. Everything except <see
-/// cref="Ended"/> is guarded by the lock of the <see cref="ProcessTable"/>.
+/// The programs that were started through one executor (the capability that starts programs). When the executor is released, the group ends
+/// and its programs are killed. A leased group is inside the group that it was leased from: it has the same owner and budget, and ends with
+/// it. Everything except <see cref="Ended"/> is guarded by the lock of the <see cref="ProcessTable"/>.
 /// </summary>
 internal sealed class ProcessGroup
 {
