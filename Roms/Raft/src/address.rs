@@ -1,6 +1,6 @@
 //! Where members are. The low bits of a member's id are the name of its node, so a group needs no table of addresses.
 
-/// The anchor of a member below its node. The number is the version of the protocol for clients.
+/// The path of a member's anchor (a named slot in its node's memory). The number is the version of the protocol for clients.
 pub const ANCHOR: &str = "raft/0.1.0";
 pub const NODE_BITS: u32 = 40;
 

@@ -1,4 +1,4 @@
-//! A group without the grant `detach`. Its members are children of this program, keep their data in memory, and end with it.
+//! Runs a group without the right `detach`. Its members are child processes that keep their data in memory, and end with this program.
 use crate::address::ANCHOR;
 use crate::client::{Client, PAUSE};
 use crate::cluster::{self, Session, Stored};
@@ -6,14 +6,14 @@ use crate::group::{name_of, MEMBER, START_TIME};
 use crate::ww::{self, Error, Result};
 use std::{collections::BTreeMap, time::Instant};
 
-/// Returns when the group has lost its majority.
+/// Starts the members, and returns an error once the group has lost its majority.
 pub fn run(count: Option<usize>, transport: &str) -> Result<()> {
     let (session, mut client) = (Session::own()?, Client::new()?);
     client.require_no_group()?;
     let mut nodes: Vec<_> = session.peers()?.into_iter().filter_map(|peer| session.at(&peer).ok().map(|node| (peer, node))).collect();
     let count = count.unwrap_or(nodes.len().min(3));
     if count == 0 || count > nodes.len() { return Err(Error(format!("a group can have 1 to {} members here", nodes.len()))); }
-    // All members end if this program loses its own node, so that node is the last choice.
+    // All members end if the node that runs this program fails, so choose that node last.
     nodes.sort_by_key(|(_, node)| node.server == session.server);
     let grants = &["anchors", "channels", "pubsub"][..if transport == "topics" { 3 } else { 2 }];
     let mut members = vec![];

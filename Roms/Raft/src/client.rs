@@ -1,4 +1,4 @@
-//! Finds the members in the anchors of the nodes, and sends commands to their leader.
+//! Finds the members through their anchors (named slots in the memory of their nodes), and sends commands to their leader.
 use crate::address;
 use crate::cluster::{self, Session};
 use crate::ww::{self, Cap, Error, Result};
@@ -59,7 +59,7 @@ impl Client {
         Ok(self.members.iter().zip(replies).filter_map(|((peer, _), reply)| Status::parse(peer, &reply?)).collect())
     }
 
-    /// Also finds a group of an earlier version.
+    /// Fails if any member answers, even one of an earlier version of this program.
     pub fn require_no_group(&mut self) -> Result<()> {
         self.find()?;
         let replies = Client::ask(&self.members, "status", STATUS_TIME, false)?;
@@ -72,13 +72,13 @@ impl Client {
         Status::parse("", &format!("ok {}", self.execute("status")?)).ok_or_else(|| Error("the group is of another version".into()))
     }
 
-    /// Sends a command with its own id to one member. Only its next status shows the effect.
+    /// Sends a verb to one member, with that member's id as its argument. The reply is ignored; the next status shows the effect.
     pub fn tell(&self, receiver: &Status, verb: &str) -> Result<()> {
         let member: Vec<_> = self.members.iter().filter(|(peer, _)| *peer == receiver.peer).cloned().collect();
         Client::ask(&member, &format!("{} {}", verb, receiver.id), COMMAND_TIME, false).map(drop)
     }
 
-    /// A put is repeated only if it certainly had no effect.
+    /// Sends a command to the leader, and retries it. A put is repeated only if it certainly had no effect.
     pub fn execute(&mut self, command: &str) -> Result<String> {
         let began = Instant::now();
         while began.elapsed() < if self.members.is_empty() { START_TIME } else { SEARCH_TIME } {
@@ -95,7 +95,7 @@ impl Client {
         Err(if self.members.is_empty() { no_group() } else { Error("the group has no leader, or cannot do that now; see 'status'".into()) })
     }
 
-    /// Asks the known members first, because a search waits for frozen nodes.
+    /// Asks the known members first, because a search of all nodes waits for those that do not respond.
     fn find_leader(&mut self) -> Result<()> {
         let ask = |members: &[(String, Cap)]| Client::ask(members, "status", STATUS_TIME, true).map(|replies| replies.iter().position(leads));
         self.leader = ask(&self.members)?;
@@ -106,9 +106,9 @@ impl Client {
         Ok(())
     }
 
-    /// Fails if no node answers.
+    /// Looks up the request channel of the member on each node. Fails if no node answers.
     fn find(&mut self) -> Result<()> {
-        // The other nodes can be in reach after this program has lost its own.
+        // Keep the old list on failure: the other nodes can still be reachable after the first node of this program has failed.
         if let Ok(peers) = self.session.peers() { self.peers = peers; }
         let mut found: Vec<_> = self.peers.iter().map(|peer| self.session.load_within(&address::channel(peer, "request"), COMMAND_TIME)).collect();
         if found.iter().all(Result::is_err) { found.pop().transpose()?; }

@@ -10,7 +10,7 @@ pub struct Writer(pub Vec<u8>);
 impl Writer {
     pub fn words(&mut self, words: &[u64]) { self.0.extend(words.iter().flat_map(|word| word.to_le_bytes())) }
 
-    /// A change has one step, so no configuration is joint.
+    /// Writes entries. Only the first step of a configuration change is written, because this program never uses joint consensus.
     pub fn entries(&mut self, entries: &[Entry]) {
         for entry in entries {
             let (step, id) = entry.change.as_ref().map_or(('\0', 0), |change| change.steps[0]);
@@ -40,7 +40,7 @@ impl<'a> Reader<'a> {
 
     pub fn word(&mut self) -> Option<u64> { Some(u64::from_le_bytes(self.take(8)?.try_into().ok()?)) }
 
-    /// Reads to the end.
+    /// Reads entries until the input ends.
     pub fn entries(&mut self) -> Option<Vec<Entry>> {
         let mut entries = vec![];
         while !self.0.is_empty() {

@@ -1,4 +1,4 @@
-//! The log's file in the private folder.
+//! Reads and writes the file of the write-ahead log, in the member's private folder.
 use crate::wal::Write;
 use std::fs::{self, File};
 use std::io::{ErrorKind, Result, Write as _};

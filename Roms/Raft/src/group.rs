@@ -6,7 +6,7 @@ use crate::ww::{Error, Result};
 use std::time::{Duration, Instant};
 
 pub const MEMBER: &[u8] = include_bytes!(env!("RAFT_MEMBER"));
-/// Room for a full log, and for the checkpoint that replaces it.
+/// The size of a member's folder: room for a full log, and for the checkpoint that replaces it.
 const FOLDER_BYTES: u64 = 128 << 20;
 pub const START_TIME: Duration = Duration::from_secs(60);
 
@@ -81,7 +81,7 @@ impl Group {
         Ok(())
     }
 
-    /// Continues from the running member with the latest log, or from a named one. Without a confirmation, it only says what would be lost.
+    /// Rebuilds the group from one member: the named one, or the one with the latest log. Unless confirmed, it only prints the loss.
     pub fn recover(&mut self, node: Option<&str>, is_confirmed: bool) -> Result<()> {
         if self.programs.is_empty() { return Err(client::no_group()); }
         // After a restart of its node, a member takes a moment to appear, and must not count as lost.
@@ -107,7 +107,7 @@ impl Group {
             self.put(&peer, self.programs.iter().find(|one| one.node == peer).map_or(0, |one| one.revision))?;
             survivor = self.wait_for(&peer)?;
         }
-        // The others go first. A node that returns then starts no member, so the old group cannot continue beside the new one.
+        // Remove the other members first. A node that returns then starts none, so the old group cannot run beside the new one.
         others.iter().try_for_each(|name| self.delete(name))?;
         self.client.tell(&survivor, "member-recover")?;
         if self.client.leader_status()?.voters.iter().any(|id| *id == survivor.id || node_of(*id) != name_of(&peer)) {
@@ -123,7 +123,7 @@ impl Group {
 
     fn members(&self) -> Vec<String> { self.programs.iter().map(|one| one.node.clone()).collect() }
 
-    /// The name of a member's node. Its program may have been removed by hand.
+    /// Resolves a text to the name of a member's node. It also searches the configuration, because the program may have been removed.
     fn member(&mut self, node: &str) -> Result<String> {
         let leader = self.client.leader_status()?;
         let names = self.members().into_iter().map(|peer| name_of(&peer)).chain(leader.voters.into_iter().chain(leader.learners).map(node_of));
@@ -149,7 +149,7 @@ impl Group {
     fn wait_within(&mut self, peer: &str, time: Duration) -> Result<Status> {
         let (began, name) = (Instant::now(), program_name(peer));
         loop {
-            // Until the program runs, its predecessor on the node could answer.
+            // Trust a status only once the program runs: until then, the previous member on the same node could answer.
             let problem = self.session.programs()?.into_iter().filter(|one| one.name == name).flat_map(|one| one.problems).next();
             if problem.is_none() {
                 if let Some(status) = self.client.statuses()?.into_iter().find(|one| one.peer == peer) { return Ok(status); }
@@ -167,7 +167,7 @@ impl Group {
         Ok(println!("started /{}/{}", member.peer, ANCHOR))
     }
 
-    /// Takes the ids of a node out of the configuration. A member that has lost its folder has left one there.
+    /// Removes a node's member ids from the configuration, except `kept`. A member that lost its folder has left its old id there.
     fn dismiss(&mut self, name: &str, kept: Option<u64>) -> Result<()> {
         let leader = self.client.leader_status()?;
         let mut ids = leader.voters.into_iter().chain(leader.learners).filter(|id| node_of(*id) == name && Some(*id) != kept);
@@ -178,7 +178,7 @@ impl Group {
         self.session.remove_program(&program_name(name))?;
         self.programs.retain(|one| one.name != program_name(name));
         for path in ["request", "response"].map(|channel| address::channel(name, channel)) {
-            // The anchors of a dead node are gone with it.
+            // Skip a dead node: its anchors (named slots in its memory) are gone with it.
             if let Ok(Some(channel)) = self.session.load(&path) {
                 self.session.clear(&path)?;
                 cluster::close(&channel).post()?;
@@ -190,7 +190,7 @@ impl Group {
 
 fn program_name(node: &str) -> String { format!("raft/{}", name_of(node)) }
 
-/// The name of a node is the end of its peer id, which is a number in base 58. A name stays as it is.
+/// The name of a node: the low 40 bits of its base 58 peer id, in hexadecimal. A text that is already a name is only lower-cased.
 pub fn name_of(node: &str) -> String {
     const DIGITS: &str = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
     if node.len() <= address::NODE_BITS as usize / 4 { return node.to_lowercase(); }

@@ -4,7 +4,7 @@ use crate::cluster::{self, Found, Lookup, Session};
 use crate::ww::{Answer, Call, Cap, Result};
 use std::collections::BTreeMap;
 
-/// Calls under way to one member, or to all clients. Further messages are dropped.
+/// The most calls in progress to one member, or to all clients together. Further messages are dropped.
 const CALLS_MAX: usize = 256;
 const CLIENTS: u64 = 0;
 
@@ -45,7 +45,7 @@ impl Links {
         self.post(CLIENTS, cluster::send(client, |value| { value.set_data(0, text.as_bytes()); }))
     }
 
-    /// Takes the end of a call. After a failure, the next packet looks for the member again.
+    /// Handles the result of a call. After a failure, the next packet looks up the member's channel again.
     pub fn complete(&mut self, call: u32, answer: Result<Answer>) -> Result<()> {
         match (self.calls.remove(&call), answer) {
             (Some((to, Some(_))), Ok(answer)) if self.uses_topics => self.look_up(to, Found::Value(answer.results().cap(0))),

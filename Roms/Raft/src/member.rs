@@ -1,4 +1,4 @@
-//! The inner program: one member. Its argument is the transport. One that is not detached also gets its node, and has no folder.
+//! Runs one member of the group. The first argument is the transport. A member without a data folder gets its node's name as the second.
 //!
 //! A value in the channel `request` is a command as data, whose reply goes to the channel `response`, or this struct:
 //!
@@ -56,7 +56,7 @@ impl Member {
             ("member-recover", Some(id)) if id == self.store.raft.id && self.store.raft.term > 0 && self.disk.is_some() => {
                 self.store.recover(new_id(&address::node_of(id)));
                 self.flush()?;
-                // The topic of a member has its id, so it must start again.
+                // A member's pub/sub topic is named after its id, which has just changed. So the member must restart.
                 return Err(Error("recovered as the only member; restarting".into()));
             }
             ("member-add" | "member-remove", Some(id)) => (if self.store.change(id, verb == "member-add") { "ok " } else { RETRY }).into(),
@@ -108,7 +108,7 @@ fn open_store(node: &str, has_disk: bool) -> Result<Store> {
     }
 }
 
-/// Closes the channel of the previous run, so that its users look for the new one.
+/// Creates a channel at a path, and closes that of the previous run, so that its users look up the new one.
 fn open_channel(session: &Session, path: &str) -> Result<Cap> {
     let (old, new) = (session.load(path)?, session.channel(CHANNEL_ITEMS)?);
     session.store(path, Stored::Capability, &new)?;

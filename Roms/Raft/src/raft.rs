@@ -1,4 +1,4 @@
-//! The outer program: the commands of ../README.md.
+//! The program that users run, with the commands of ../README.md. It embeds and starts the program of the members.
 mod address;
 mod attached;
 mod client;
@@ -15,7 +15,7 @@ use {client::Client, group::Group};
 const USAGE: &str = "usage: [start [MEMBERS [channels|topics]]] | get KEY | put KEY VALUE | status | shell | bench PUTS \
     | add NODE | remove NODE | replace NODE [NODE] | recover [NODE [confirm]] | upgrade | destroy | version";
 
-/// Fails with the command line that has the grants.
+/// Checks that the program has the given rights. If not, the error shows a command line that grants them.
 fn require(grants: &[&str]) -> Result<()> {
     let session = cluster::Session::own()?;
     let missing: Vec<_> = grants.iter().copied().filter(|grant| !session.is_granted(grant)).collect();

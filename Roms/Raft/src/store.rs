@@ -1,17 +1,17 @@
-//! A map of texts on the consensus, without I/O. Packets must fit a topic, so a follower asks for a snapshot part by part.
+//! A map of strings, replicated by Raft, without I/O. A packet must fit a pub/sub message, so snapshots are sent in parts.
 use crate::consensus::members::{Change, Config, Flow};
 use crate::consensus::message::{Kind::*, Message, Snapshot};
 use crate::consensus::{Options, Raft, Role};
 use crate::{codec, wal};
 use std::{collections::BTreeMap, rc::Rc};
 
-/// Bytes of a command, and of the entries or the part of a snapshot in a packet.
+/// The most bytes of a command, and of the entries or the part of a snapshot in one packet.
 pub const BATCH_BYTES: usize = 8 << 10;
-/// Entries that wait for a majority. Beyond it, proposals are refused.
+/// The most entries that can wait for a majority. Further proposals are refused.
 const UNCOMMITTED_MAX: u64 = 1024;
-/// Bytes of keys and values. Beyond it, puts are refused.
+/// The most bytes of all keys and values. A put that would exceed this is refused.
 const STATE_BYTES_MAX: usize = 8 << 20;
-/// Entries that a learner may lack when it becomes a voter.
+/// The most committed entries that a learner may be behind when it is promoted to a voter.
 const LAG_MAX: u64 = 64;
 
 pub struct Store {
@@ -48,7 +48,7 @@ impl Store {
         store
     }
 
-    /// Makes a member that no leader has reached the only voter of a new group.
+    /// Founds a new group with this member as its only voter. Does nothing if the member has already seen a term.
     pub fn found(&mut self) {
         if self.raft.term > 0 { return; }
         let id = self.raft.id;
@@ -57,7 +57,7 @@ impl Store {
         self.raft.campaign(false);
     }
 
-    /// Makes this member the only voter of a new group with all that its log has, because the others may have committed any of it.
+    /// Makes this member the only voter of a new group. It applies its whole log, because the old group may have committed any of it.
     /// The id must be new: the old members then send to nobody, and their higher terms cannot reach the new group.
     pub fn recover(&mut self, id: u64) {
         let log = &self.raft.log;
@@ -68,7 +68,7 @@ impl Store {
         *self = Store::resume(wal::Saved { id, snapshot, hard: (term, 0, index), entries: vec![] }, self.compact_after, id);
     }
 
-    /// Takes the next step that makes a member a voter, or removes it. Returns true if this member leads, and none is left.
+    /// Takes the next step to make member `id` a voter, or to remove it. Returns true if this member leads and no step remains.
     pub fn change(&mut self, id: u64, is_wanted: bool) -> bool {
         let raft = &mut self.raft;
         let is_changing = raft.log.slice(raft.log.applied, raft.log.last(), usize::MAX).iter().any(|entry| entry.change.is_some());
@@ -81,7 +81,7 @@ impl Store {
             (Some(_), true) => return false,
             (Some(_), false) if id != raft.id => 'r',
             (Some(_), false) => {
-                // If a leader removed itself and ended, the others might never learn that they no longer need its vote.
+                // Transfer leadership first. If a leader removed itself and ended, the others might keep waiting for its vote.
                 let others = raft.config.voters.iter().filter(|other| **other != id);
                 if let Some(&from) = others.max_by_key(|other| (raft.peers[other].is_active, raft.peers[other].matched)) {
                     let _ = raft.step(Message { from, ..TransferLeader.to(id) });
@@ -107,14 +107,14 @@ impl Store {
             Snap if m.term != self.raft.term => {}
             Snap => match m.snapshot.take() { Some(part) => self.take_part(m, part), None => self.send_part(m.from, m.commit) },
             _ => {
-                // The transfer may have lost a packet. A part at the end is empty, and makes the follower say where it is.
+                // A snapshot transfer may have lost a packet. Send an empty last part, which makes the follower report its offset.
                 if m.kind == HeartbeatResp { self.send_part(m.from, self.raft.snapshot.data.len() as u64); }
                 let _ = self.raft.receive(m);
             }
         }
     }
 
-    /// Fills `outbox` and `applied`. Invariant: nothing of them leaves the member before the returned write is synced.
+    /// Fills `outbox` and `applied`. Invariant: the caller sends nothing from either before the returned write is synced.
     #[must_use]
     pub fn work(&mut self) -> Option<wal::Write> {
         let (stored, mut must_sync) = (self.raft.log.storing, false);
@@ -128,7 +128,7 @@ impl Store {
                 let reply = self.apply(&String::from_utf8_lossy(&entry.data));
                 self.applied.push((entry.index, entry.term, reply));
                 if let Some(change) = &entry.change { self.raft.apply_change(change).expect("a valid change"); }
-                // A new member accepts only a snapshot that names it.
+                // Also take a snapshot after each change of members: a new member accepts only a snapshot that lists it.
                 if entry.change.is_some() || entry.index - self.raft.snapshot.index >= self.compact_after { self.take_snapshot(entry.index, entry.term); }
             }
             for m in ready.messages.into_iter().chain(ready.after_append).chain(ready.after_apply) {
@@ -153,7 +153,7 @@ impl Store {
         self.needs_checkpoint = true;
     }
 
-    /// `commit` is the offset of the part, and `index` the size of the whole.
+    /// Sends one part of the snapshot. The message's `commit` holds the offset of the part, and its `index` the total size.
     fn send_part(&mut self, to: u64, offset: u64) {
         if self.raft.peers.get(&to).map(|peer| peer.flow) != Some(Flow::Snapshot) { return; }
         let whole = &self.raft.snapshot;

@@ -26,7 +26,7 @@ impl Log {
         self.entries.get(index.checked_sub(self.base.0 + 1)? as usize).map(|entry| entry.term)
     }
 
-    /// The entries after one index up to another that fit a size, but at least one.
+    /// The entries with an index in (`after`, `last`], as many as fit in `bytes_max`, but at least one.
     pub fn slice(&self, after: u64, last: u64, bytes_max: usize) -> Vec<Entry> {
         let mut bytes = 0;
         let fits = |entry: &&Entry| {
@@ -36,7 +36,7 @@ impl Log {
         self.entries.iter().skip(after.saturating_sub(self.base.0) as usize).take_while(fits).cloned().collect()
     }
 
-    /// Replaces what is at the index of the entry and after it.
+    /// Appends an entry, after dropping any entries at its index or later.
     pub fn put(&mut self, entry: Entry) {
         assert!(entry.index > self.commit && entry.index <= self.last() + 1);
         (self.storing, self.stable) = (self.storing.min(entry.index - 1), self.stable.min(entry.index - 1));
@@ -44,7 +44,7 @@ impl Log {
         self.entries.push(entry);
     }
 
-    /// The last index up to the given one whose term is not higher than the given one, or is unknown.
+    /// The highest index up to `index` whose term is at most `term` or is unknown. Two logs may still agree there.
     pub fn agreeable(&self, index: u64, term: u64) -> u64 { (1..=index).rev().find(|index| self.term(*index) <= Some(term)).unwrap_or(0) }
 
     pub fn commit_to(&mut self, index: u64) {

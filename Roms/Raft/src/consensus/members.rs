@@ -1,10 +1,10 @@
 //! Configurations with joint consensus (dissertation, section 4.3), and what a leader knows about each member.
 
-/// Steps are `v` for a voter, `l` for a learner, and `r` for a removal. No steps and no `joint` leave a joint configuration.
+/// A change of members. A step is `v` (voter), `l` (learner) or `r` (remove). With no steps and no `joint`, it ends joint consensus.
 #[derive(Clone, Default)]
 pub struct Change {
     pub steps: Vec<(char, u64)>,
-    /// Enters a joint configuration, and says whether it ends by itself.
+    /// If set, the change enters a joint configuration. True means that the leader then leaves that configuration automatically.
     pub joint: Option<bool>,
     pub is_version1: bool,
     pub is_automatic: bool,
@@ -28,7 +28,7 @@ impl Config {
         all
     }
 
-    /// The highest value that both majorities have reached.
+    /// The highest value that a majority of the voters, and a majority of the outgoing voters, have reached.
     pub fn agreed(&self, value: &dyn Fn(u64) -> u64) -> u64 {
         let of = |half: &[u64]| {
             let is_reached = |bar: &u64| 2 * half.iter().filter(|id| value(**id) >= *bar).count() > half.len();
@@ -37,12 +37,12 @@ impl Config {
         of(&self.voters).min(of(&self.outgoing))
     }
 
-    /// Whether an election is won; none while it is open.
+    /// Whether an election is won or lost; `None` while it is undecided.
     pub fn outcome(&self, vote: &dyn Fn(u64) -> Option<bool>) -> Option<bool> {
         Some(self.agreed(&|id| vote(id).map_or(1, |yes| 2 * yes as u64))).filter(|level| *level != 1).map(|level| level > 1)
     }
 
-    /// The next configuration, and the members whose progress is forgotten.
+    /// The configuration after a change, and the removed members, whose replication progress the leader must forget.
     pub fn after(&self, change: &Change) -> Result<(Config, Vec<u64>), &'static str> {
         let (mut next, mut removed) = (self.clone(), vec![]);
         match (change.joint, self.outgoing.is_empty()) {
@@ -85,7 +85,7 @@ pub struct Progress {
     pub is_waiting: bool,
     pub is_active: bool,
     pub vote: Option<bool>,
-    /// The last index of each append under way.
+    /// The last index of each append message that the follower has not acknowledged yet.
     pub inflight: Vec<u64>,
 }
 
@@ -104,7 +104,7 @@ impl Progress {
         }
     }
 
-    /// Goes back after a refusal. Returns false if the refusal is stale.
+    /// Lowers `next` after the follower has refused an append. Returns false if the refusal is stale.
     pub fn retreat(&mut self, refused: u64, hint: u64) -> bool {
         match self.flow {
             Flow::Replicate if refused <= self.matched => return false,

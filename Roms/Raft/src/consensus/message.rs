@@ -38,7 +38,7 @@ impl Kind {
 }
 
 impl Entry {
-    /// Its size in protobuf, in which the limits of the scenario files are given.
+    /// Its size if it were encoded in protobuf. The test scenarios of etcd/raft give their size limits in that measure.
     pub fn bytes(&self) -> usize {
         let number = |value: u64| 1 + (70 - (value | 1).leading_zeros() as usize) / 7;
         let data = self.change.as_ref().map_or(self.data.len(), |change| match change.steps.len() {

@@ -29,7 +29,7 @@ pub struct Options {
     pub check_quorum: bool,
     pub step_down_on_removal: bool,
     pub trusts_changes: bool,
-    /// Entries are applied only when they are stable.
+    /// If set, an entry is applied only after it is stored durably.
     pub is_async: bool,
 }
 
@@ -44,7 +44,7 @@ pub struct Raft {
     pub log: log::Log,
     pub config: Config,
     pub peers: BTreeMap<u64, Progress>,
-    /// The latest state of the application, for followers that are behind the log.
+    /// The latest snapshot of the application, for followers that need entries which the log has dropped.
     pub snapshot: Snapshot,
     pub timeout: u64,
     vote: u64,
@@ -111,7 +111,7 @@ impl Raft {
         self.step(Message { entries: vec![Entry { data, change, ..Entry::default() }], ..Prop.to(0) })
     }
 
-    /// Steps a message of another member.
+    /// Handles a message from another member.
     pub fn receive(&mut self, m: Message) -> Outcome {
         let is_answer = matches!(m.kind, AppResp | VoteResp | PreVoteResp | HeartbeatResp);
         if is_answer && !self.peers.contains_key(&m.from) { return Err("raft: cannot step as peer not found"); }
@@ -158,7 +158,7 @@ impl Raft {
         self.config = config;
     }
 
-    /// Follows a higher term. Returns false for a message that is ignored or stale.
+    /// Becomes a follower if the message has a higher term. Returns false for a message that is ignored or stale.
     fn accept_term(&mut self, m: &Message) -> bool {
         let has_lease = self.options.check_quorum && self.leader != 0 && self.election_elapsed < self.options.election_ticks;
         if m.term == 0 || m.term == self.term { return true; }
@@ -171,7 +171,7 @@ impl Raft {
             return true;
         }
         match m.kind {
-            // Only the term of these answers counts: it deposes the sender.
+            // The sender's term is stale. These replies only tell it the current term, which makes it step down.
             App | Heartbeat if self.options.check_quorum || self.options.pre_vote => self.send(AppResp.to(m.from)),
             PreVote => self.send(Message { refusal: Some(0), ..PreVoteResp.to(m.from) }),
             StorageAppendResp => self.on_storage(&Message { index: 0, ..m.clone() }),

@@ -1,7 +1,7 @@
 //! What the core asks of its application: store, apply, and send.
 use super::*;
 
-/// The senders of the answers of the storage.
+/// The sender ids of the messages by which the local storage reports that entries are stored or applied.
 pub const APPEND_THREAD: u64 = u64::MAX;
 pub const APPLY_THREAD: u64 = u64::MAX - 1;
 
@@ -16,7 +16,7 @@ pub struct Ready {
     pub snapshot: Option<Snapshot>,
     pub committed: Vec<Entry>,
     pub messages: Vec<Message>,
-    /// Messages to deliver when all is stored, also to this member.
+    /// Messages to deliver once the entries and the state above are stored. Some are addressed to this member itself.
     pub after_append: Vec<Message>,
     pub after_apply: Option<Message>,
 }
@@ -29,7 +29,7 @@ impl Ready {
 }
 
 impl Raft {
-    /// Takes the work that has gathered; none if there is none.
+    /// Returns the work that has accumulated since the last call; `None` if there is none.
     pub fn ready(&mut self) -> Option<Ready> {
         let (log, out) = (&mut self.log, &mut self.outbox);
         let (mut ready, soft, hard) = (std::mem::take(&mut out.ready), (self.leader, self.role), (self.term, self.vote, log.commit));
@@ -74,7 +74,7 @@ impl Raft {
             out.applying_bytes = out.applying_bytes.saturating_sub(m.entries.iter().map(Entry::bytes).sum());
             out.is_apply_paused = out.applying_bytes >= self.options.applying_bytes_max;
             if self.role == Role::Leader && self.config.auto_leave && log.applied >= self.changing {
-                // During a transfer it is dropped, and tried again after the next entry.
+                // Leave the joint configuration. During a leadership transfer, the proposal is dropped, and retried after the next entry.
                 let _ = self.propose(vec![], Some(Change { is_automatic: true, ..Change::default() }));
             }
         }

@@ -15,7 +15,7 @@ impl Raft {
 
     pub(super) fn append(&mut self, entries: Vec<Entry>) {
         for entry in entries { self.log.put(Entry { term: self.term, index: self.log.last() + 1, ..entry }); }
-        // The leader counts its own copy only when that is stable.
+        // The leader counts its own copy towards the majority only once that copy is stored durably.
         self.send(Message { index: self.log.last(), ..AppResp.to(self.id) });
         self.broadcast();
     }
