@@ -4,9 +4,9 @@ using Wetware.Linearizability.Values;
 namespace Wetware.Linearizability;
 
 /// <summary>
-/// Verifies an order that the system provides, without a search: the log index of each reply. A read follows the write at its index, and
-/// reads at one index are ordered by invocation. The origin of the indexes does not matter, because every order that passes is a
-/// linearization. It takes O(n log n) time.
+/// Checks linearizability without a search, by verifying an order that the system under test provides: the log index of each reply. A read
+/// follows the write at its index, and reads at one index are ordered by invocation. The indexes need not be trusted, because every order
+/// that passes is a linearization. It takes O(n log n) time.
 /// </summary>
 public static class Certificate
 {
@@ -62,7 +62,9 @@ public static class Certificate
             : null;
     }
 
-    /// <summary>The positions of the replies by index; at one index the write first, and then by invocation. Sorts plain numbers.</summary>
+    /// <summary>
+    /// Returns the positions of the replies, sorted by log index. At one index, the write comes first, and the reads follow by invocation.
+    /// </summary>
     private static int[] OrderOf<TInput, TOutput>(ReadOnlySpan<Certified<TInput, TOutput>> replies, Func<TInput, bool>? isReadOnly)
     {
         var (indexes, order) = (new ulong[replies.Length], new int[replies.Length]);
@@ -88,7 +90,10 @@ public static class Certificate
         return order;
     }
 
-    /// <summary>Replies tend to be near their places, where an insertion sort takes linear time. It gives up if they are not.</summary>
+    /// <summary>
+    /// Sorts by insertion, which takes linear time because the replies are usually almost in order. It gives up if that takes too many
+    /// moves.
+    /// </summary>
     private static void SortAlmostSorted(ulong[] keys, int[] items)
     {
         const long MovesPerItem = 16;

@@ -117,7 +117,8 @@ public static class Checker
     {
         var diagnosis = new Diagnosis<TState, TInput, TOutput>(checker, history, origins, options, budget.Cancellation);
 
-        // Round 0 gives each partition a few steps, so that a hard partition cannot hide a quick failure in another one.
+        // Round 0 gives each partition only a few steps, so that a slow search in one partition cannot hide a failure that is quickly found
+        // in another.
         var open = partitions;
         for (var round = partitions.Count > 1 ? 0 : 1; round < 2; round++)
         {

@@ -5,10 +5,10 @@ namespace Wetware.Linearizability;
 /// <param name="Amount">What it adds; zero for a read.</param>
 public readonly record struct CounterCall(Verb Verb, long Amount = 0)
 {
-    /// <summary>Its output is the value.</summary>
+    /// <summary>Reads the counter. The call's output is the value.</summary>
     public static CounterCall Read() => new(Verb.Read);
 
-    /// <summary>Its output is the new value, or null if the system does not say.</summary>
+    /// <summary>Adds to the counter. The call's output is the new value, or null if the system under test does not return it.</summary>
     public static CounterCall Add(long amount) => new(Verb.Add, amount);
 
     /// <inheritdoc/>

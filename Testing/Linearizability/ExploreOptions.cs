@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Wetware.Linearizability;
 
-/// <summary>How many programs and schedules <see cref="Explorer"/> tries. No budget is a time, so a seed does the same on each computer.</summary>
+/// <summary>
+/// How many programs and schedules <see cref="Explorer"/> tries. No budget is a time, so a seed gives the same result on every host.
+/// </summary>
 public sealed record ExploreOptions
 {
     /// <summary>The defaults.</summary>
@@ -20,10 +22,16 @@ public sealed record ExploreOptions
     /// <inheritdoc cref="FuzzOptions.CallsMax"/>
     public int CallsMax { get; init; } = 4;
 
-    /// <summary>The most calls with which every fourth program first fills the object, so that its clients meet a resize. 130 by default.</summary>
+    /// <summary>
+    /// Every fourth program first fills the object with up to this many calls, so that its concurrent clients run into a resize. 130 by
+    /// default.
+    /// </summary>
     public int FillCallsMax { get; init; } = 130;
 
-    /// <summary>The accesses and loop rounds after which calls that neither return nor wait are a livelock. 2,000,000 by default.</summary>
+    /// <summary>
+    /// The number of memory accesses and loop iterations after which calls that neither return nor wait count as a livelock. 2,000,000 by
+    /// default.
+    /// </summary>
     public int StepsMax { get; init; } = 2_000_000;
 
     /// <summary>The most schedules that are tried to shrink a failure. 40,000 by default.</summary>
@@ -39,12 +47,14 @@ public sealed record ExploreOptions
     public TimeSpan UncontrolledTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The longest time that may pass at once while threads could run, so that a distant timer or timeout races with them. No limit by
-    /// default. With zero, only those within 100 ms do.
+    /// The longest jump of virtual time while threads could run. Such jumps let a distant timer or timeout race with those threads. No
+    /// limit by default. With zero, only timers that are due within 100 ms race.
     /// </summary>
     public TimeSpan TimeJumpMax { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>The gaps that would fail the test, and are only listed in <see cref="FuzzSummary.Unchecked"/> instead.</summary>
+    /// <summary>
+    /// The kinds of unchecked behaviour (gaps) that do not fail the test, and are only listed in <see cref="FuzzSummary.Unchecked"/>.
+    /// </summary>
     public GapKinds Accepts { get; init; }
 
     /// <inheritdoc cref="FuzzOptions.ReportFolder"/>

@@ -7,9 +7,9 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability;
 
 /// <summary>
-/// Tests an object under controlled schedules. Its code and its libraries are loaded again with a possible switch before each access to
-/// shared memory, and one thread runs at a time, in virtual time. A seed decides the programs and the schedules, so it replays a failure
-/// exactly. The functions run on copies of what they capture.
+/// Tests an object under controlled schedules. Its code and its libraries are rewritten and loaded again, with a possible thread switch
+/// before each access to shared memory. Only one thread runs at a time, in virtual time. A seed decides the programs and the schedules, so
+/// it replays a failure exactly. The functions that you pass run on copies of what they capture.
 /// </summary>
 public static class Explorer
 {

@@ -19,8 +19,8 @@ public sealed record FuzzOptions
     public int CallsMax { get; init; } = 4;
 
     /// <summary>
-    /// How often a program runs, because a race shows only in some runs. By default up to 2,000 times, for at most 0.1 s.
-    /// While a program is shrunk, it gets five times as much.
+    /// How often a program runs, because a race shows only in some runs. By default up to 2,000 times, for at most 0.1 s. During shrinking,
+    /// both limits are five times as high.
     /// </summary>
     public int? Runs { get; init; }
 

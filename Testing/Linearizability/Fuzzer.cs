@@ -72,7 +72,7 @@ public static class Fuzzer
         }
     }
 
-    /// <summary>A test blocks its thread for seconds, which the pool's threads are not for.</summary>
+    /// <summary>Runs a test on its own thread, because it blocks for seconds, which a thread of the pool should not do.</summary>
     internal static Task<FuzzSummary> OnOwnThread(Func<FuzzSummary> test, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(test, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

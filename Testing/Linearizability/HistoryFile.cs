@@ -13,7 +13,9 @@ public sealed class HistoryFile
     private readonly EventPairing _events = new();
     private readonly HistoryOptions _options;
 
-    /// <summary>The result of each check, if the file was not read to its end.</summary>
+    /// <summary>
+    /// The undecided result that every check returns if a limit stopped the reading before the end of the file; otherwise null.
+    /// </summary>
     private CheckResult? _unread;
     private TimeSpan _readingTime;
 

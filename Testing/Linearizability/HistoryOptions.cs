@@ -16,8 +16,8 @@ public sealed record HistoryOptions
     public bool? HasIndependentKeys { get; init; }
 
     /// <summary>
-    /// Whether a swap that fails without an error has found another value, as in Porcupine, or says nothing, as in Knossos. By default, true
-    /// for Jepsen's text log and false otherwise.
+    /// Whether a compare-and-swap that fails without an error means that the value differed, as in Porcupine. Otherwise it gives no
+    /// information, as in Knossos. By default, true for Jepsen's text log and false otherwise.
     /// </summary>
     public bool? FailedSwapIsMismatch { get; init; }
 

@@ -12,16 +12,26 @@ internal static class Limits
     /// <summary>Operations in one history file: more than a test can wait for.</summary>
     public const int FileOperationsMax = 1 << 24;
 
-    /// <summary>Words of 8 bytes for the visited configurations of one search, which share an array. Then it is undecided.</summary>
+    /// <summary>
+    /// The most 8-byte words for the visited states of one search, which share one array. At the limit, the verdict is undecided.
+    /// </summary>
     public const int ConfigurationWordsMax = 1 << 29;
 
-    /// <summary>The bytes that a monitor or a search is charged for each operation, in its arrays and tables.</summary>
+    /// <summary>
+    /// The bytes per operation that count against the memory budget, for the arrays and tables of a search or a specialized checker.
+    /// </summary>
     public const int OperationBytes = 96;
 
-    /// <summary>The bytes that an operation of a file is charged beside its values: in a growing list, and in two translations.</summary>
+    /// <summary>
+    /// The bytes per operation of a file that count against the memory budget, besides its values: for a growing list, and two converted
+    /// copies.
+    /// </summary>
     public const int FileOperationBytes = 512;
 
-    /// <summary>The bytes that a character is charged while its event is parsed. In a list of digits, two of them make an object.</summary>
+    /// <summary>
+    /// The bytes per character that count against the memory budget while an event is parsed. In the worst case, a list of digits, every
+    /// two characters make an object.
+    /// </summary>
     public const int EventBytesPerChar = 32;
 
     /// <summary>Steps of a controlled run that are kept for its report. Later ones are left out.</summary>

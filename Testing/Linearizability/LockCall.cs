@@ -5,10 +5,10 @@ namespace Wetware.Linearizability;
 /// <param name="Owner">Who calls; null for a lock that anybody may release.</param>
 public readonly record struct LockCall(Verb Verb, object? Owner = null)
 {
-    /// <summary>Its output is true if it got the lock, and false if the lock was held.</summary>
+    /// <summary>Tries to take the lock. The call's output is true if it got the lock, and false if the lock was held.</summary>
     public static LockCall Acquire(object? owner = null) => new(Verb.Acquire, owner);
 
-    /// <summary>Its output is whether the owner held the lock.</summary>
+    /// <summary>Releases the lock. The call's output is whether the owner held the lock.</summary>
     public static LockCall Release(object? owner = null) => new(Verb.Release, owner);
 
     /// <inheritdoc/>

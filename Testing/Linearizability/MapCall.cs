@@ -7,19 +7,21 @@ namespace Wetware.Linearizability;
 /// <param name="Expected">The value that a swap expects.</param>
 public readonly record struct MapCall<TKey, TValue>(Verb Verb, TKey Key, TValue? Value = default, TValue? Expected = default)
 {
-    /// <summary>Its output is the value, or what the model gives for a missing key.</summary>
+    /// <summary>Reads a key. The call's output is the value, or the model's value for a missing key.</summary>
     public static MapCall<TKey, TValue> Get(TKey key) => new(Verb.Read, key);
 
-    /// <summary>Its output is ignored.</summary>
+    /// <summary>Writes a key. The call's output is ignored.</summary>
     public static MapCall<TKey, TValue> Put(TKey key, TValue value) => new(Verb.Write, key, value);
 
-    /// <summary>Its output is whether the key existed, or null if the system does not say.</summary>
+    /// <summary>
+    /// Removes a key. The call's output is whether the key existed, or null if the system under test does not return that.
+    /// </summary>
     public static MapCall<TKey, TValue> Remove(TKey key) => new(Verb.Remove, key);
 
     /// <summary>Concatenates two values as text. Its output is ignored.</summary>
     public static MapCall<TKey, TValue> Append(TKey key, TValue value) => new(Verb.Append, key, value);
 
-    /// <summary>Its output is true if it swapped, and otherwise false.</summary>
+    /// <summary>Writes a key if it has the expected value. The call's output is true if it swapped, and otherwise false.</summary>
     public static MapCall<TKey, TValue> CompareAndSwap(TKey key, TValue? expected, TValue value) =>
         new(Verb.CompareAndSwap, key, value, expected);
 

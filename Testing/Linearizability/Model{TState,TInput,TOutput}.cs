@@ -22,7 +22,10 @@ public sealed record Model<TState, TInput, TOutput>
     /// <summary>Whether a call never changes the state. Optional; it makes the search much faster.</summary>
     public Func<TInput, bool>? IsReadOnly { get; init; }
 
-    /// <summary>Whether a call's recorded output (third) is acceptable for the model's (second). By default, they must be equal.</summary>
+    /// <summary>
+    /// Whether a recorded output is acceptable. The arguments are the call, the model's output and the recorded output. By default, the two
+    /// outputs must be equal.
+    /// </summary>
     public Func<TInput, TOutput, TOutput, bool>? OutputMatches
     {
         get;

@@ -6,10 +6,10 @@ namespace Wetware.Linearizability;
 public readonly record struct QueueCall<T>(Verb Verb, T? Value = default)
     where T : notnull
 {
-    /// <summary>Its output is ignored.</summary>
+    /// <summary>Adds a value to the queue. The call's output is ignored.</summary>
     public static QueueCall<T> Enqueue(T value) => new(Verb.Enqueue, value);
 
-    /// <summary>Its output is the value, or null if the queue was empty.</summary>
+    /// <summary>Takes a value from the queue. The call's output is the value, or null if the queue was empty.</summary>
     public static QueueCall<T> Dequeue() => new(Verb.Dequeue);
 
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ public sealed class Recorder<TInput, TOutput>
 {
     private readonly ConcurrentQueue<PendingCall<TInput, TOutput>> _calls = new();
 
-    /// <summary>Null if no output can change.</summary>
+    /// <summary>Hashes outputs, to detect one that changes after it was recorded; null if the output type is immutable.</summary>
     private readonly Structure? _outputs = Fingerprints.IsImmutable(typeof(TOutput)) ? null : new();
     private long _clock;
 

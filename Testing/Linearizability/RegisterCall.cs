@@ -6,13 +6,13 @@ namespace Wetware.Linearizability;
 /// <param name="Expected">The value that a swap expects.</param>
 public readonly record struct RegisterCall<T>(Verb Verb, T? Value = default, T? Expected = default)
 {
-    /// <summary>Its output is the value.</summary>
+    /// <summary>Reads the register. The call's output is the value.</summary>
     public static RegisterCall<T> Read() => new(Verb.Read);
 
-    /// <summary>Its output is ignored.</summary>
+    /// <summary>Writes the register. The call's output is ignored.</summary>
     public static RegisterCall<T> Write(T value) => new(Verb.Write, value);
 
-    /// <summary>Its output is true if it swapped, and otherwise false.</summary>
+    /// <summary>Writes the register if it has the expected value. The call's output is true if it swapped, and otherwise false.</summary>
     public static RegisterCall<T> CompareAndSwap(T? expected, T value) => new(Verb.CompareAndSwap, value, expected);
 
     /// <inheritdoc/>

@@ -5,16 +5,22 @@ namespace Wetware.Linearizability;
 /// <param name="Value">The element.</param>
 public readonly record struct SetCall<T>(Verb Verb, T? Value = default)
 {
-    /// <summary>Its output is whether the element was new, or null if the system does not say.</summary>
+    /// <summary>
+    /// Adds an element. The call's output is whether the element was new, or null if the system under test does not return that.
+    /// </summary>
     public static SetCall<T> Add(T value) => new(Verb.Add, value);
 
-    /// <summary>Its output is whether the element existed, or null if the system does not say.</summary>
+    /// <summary>
+    /// Removes an element. The call's output is whether the element existed, or null if the system under test does not return that.
+    /// </summary>
     public static SetCall<T> Remove(T value) => new(Verb.Remove, value);
 
-    /// <summary>Its output is true or false.</summary>
+    /// <summary>Tests for an element. The call's output is true or false.</summary>
     public static SetCall<T> Contains(T value) => new(Verb.Contains, value);
 
-    /// <summary>Its output is a collection of all elements, in any order. The model needs <c>readsAll</c>.</summary>
+    /// <summary>
+    /// Reads the whole set. The call's output is a collection of all elements, in any order. The model needs <c>readsAll</c>.
+    /// </summary>
     public static SetCall<T> Read() => new(Verb.Read);
 
     /// <inheritdoc/>

@@ -17,13 +17,17 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
 {
     private readonly ConcurrentDictionary<Type, Shape> _shapes = new(concurrencyLevel: 1, capacity: 3);
 
-    /// <summary>Whether it has called values equal that an exact comparison may tell apart.</summary>
+    /// <summary>Whether it has ever reported two values as equal that an exact comparison may tell apart.</summary>
     public bool WasLenient { get; set; }
 
-    /// <summary>Whether a wrong "equal" does no harm, because a replay without this comparison verifies each pass.</summary>
+    /// <summary>
+    /// Whether wrongly reporting two values as equal is harmless, because each passing order is replayed without this comparison.
+    /// </summary>
     public bool IsVerified { get; init; }
 
-    /// <summary>The last class without an equality of which it has hashed an object.</summary>
+    /// <summary>
+    /// The class of the last object that was hashed by its identity, because that class defines no equality; null for none.
+    /// </summary>
     public Type? HashedByIdentity { get; set; }
 
     /// <summary>The number if a value is an <see cref="int"/> or a <see cref="long"/>, which compare as equal. Boxes nothing.</summary>

@@ -2,7 +2,9 @@ using System.Collections.ObjectModel;
 
 namespace Wetware.Linearizability;
 
-/// <summary>A list that is compared by its items, so that a record which holds it still equals that of a replay.</summary>
+/// <summary>
+/// A list that is compared by its items, so that a record which holds it equals the same record from a replay of the test.
+/// </summary>
 internal sealed class ValueList<T>(IEnumerable<T> items) : ReadOnlyCollection<T>([.. items])
 {
     public static ValueList<T> None { get; } = new([]);

@@ -1,6 +1,8 @@
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>A client's calls follow each other, even if a coarse clock gives the end of one and the start of the next the same time.</summary>
+/// <summary>
+/// Keeps the calls of one client in their order, even if a coarse clock gives the end of one call and the start of the next the same time.
+/// </summary>
 internal static class ClientOrder
 {
     /// <summary>
@@ -44,8 +46,8 @@ internal static class ClientOrder
     }
 
     /// <summary>
-    /// Merges the valid orders of partitions. Times alone always allow that, but the order of clients may not: within one tick, A writes x
-    /// and then misses y, while B writes y and then misses x.
+    /// Tries to merge the valid orders of the partitions into one. The times alone always allow that, but each client's own order of calls
+    /// may not. Example: within one tick, A writes x and then reads the old y, while B writes y and then reads the old x.
     /// </summary>
     /// <returns>The partitions whose orders form a cycle; none if they can be merged.</returns>
     public static List<Partition> FindCycle<TInput, TOutput>(

@@ -4,9 +4,10 @@ using Wetware.Core;
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
-/// The configurations that a search has visited. Each consists of some words: the first unsatisfied return and the state, the operations
-/// linearized before that return, and the linearized open operations. A configuration that used more open operations than an otherwise
-/// equal one is refused, because it allows nothing more.
+/// The configurations (search states) that a linearizability search has visited. Each is stored as a few 64-bit words: the first return
+/// whose operation is not linearized yet, the model's state, the operations linearized ahead of that return, and the linearized open
+/// operations (those with an unknown outcome). A configuration is not added if an otherwise equal one has used only a subset of its open
+/// operations, because it allows nothing more.
 /// </summary>
 internal sealed class Configurations
 {

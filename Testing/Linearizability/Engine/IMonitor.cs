@@ -8,8 +8,8 @@ internal interface IMonitor<TInput, TOutput>
     /// <summary>The verdict; null if the history is not of the form that the monitor decides.</summary>
     /// <param name="history">The operations of one partition.</param>
     /// <param name="order">
-    /// An empty list, which receives the positions of a linearizable history in a valid order.
-    /// For another history, it may receive an order that breaks at the suspect.
+    /// An empty list. For a linearizable history, it receives the positions in a valid order. Otherwise, it may receive an order that is
+    /// valid up to the operation that is probably wrong.
     /// </param>
     /// <param name="budget">What it may use.</param>
     Verdict? Check(Operation<TInput, TOutput>[] history, List<int> order, Budget budget);
@@ -21,8 +21,8 @@ internal interface IMonitor<TInput, TOutput>
     bool? Replays(Operation<TInput, TOutput>[] history, List<int> order) => null;
 
     /// <summary>
-    /// Simplifies the unknown operations that nobody has observed, before a search. One that no order needs gets the call
-    /// <see cref="Schedule.Pruned"/>, and interchangeable ones get the same call.
+    /// Before a search, simplifies the operations with an unknown outcome whose effects no call has observed. An operation that no valid
+    /// order needs gets the call id <see cref="Schedule.Pruned"/>, and interchangeable operations get the same call id.
     /// </summary>
     void Prune(Operation<TInput, TOutput>[] history, int[] calls, Budget budget) { }
 }

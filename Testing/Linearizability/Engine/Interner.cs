@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>Numbers distinct values from zero. A value may be null.</summary>
+/// <summary>Assigns each distinct value an id, counting from zero. A value may be null.</summary>
 internal sealed class Interner<T>(IEqualityComparer<T>? comparer)
 {
     private readonly List<T> _values = [];

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>Makes one model of several partitions, for those that <see cref="ClientOrder"/> ties together.</summary>
+/// <summary>
+/// Combines several partitions into one model, for partitions that must be checked together because of <see cref="ClientOrder"/>.
+/// </summary>
 internal static class JointModel
 {
     public static Model<ImmutableArray<TState>, Call<TInput>, TOutput> Of<TState, TInput, TOutput>(

@@ -1,10 +1,11 @@
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
-/// Reduces a partition that is not linearizable. It first finds the earliest return that no order explains: the culprit. Then it removes
-/// operations. Removing any write would leave a failure that never happened, such as a read of a value that nobody wrote. So the rest must
-/// fail in the same way: it must pass with the output that the culprit should have had, and if the culprit's output was right at an earlier
-/// time, then that must stay so.
+/// Reduces a non-linearizable partition (the operations on one independent part of the object) to a small counterexample. It first finds
+/// the culprit: the earliest return that no order explains. Then it removes other operations. Removing an arbitrary write could create a
+/// failure that never happened, such as a read of a value that nobody wrote. So the remaining operations must fail in the same way. They
+/// must pass if the culprit gets the output that it should have had. And if the culprit's output was right at an earlier time, that must
+/// stay so.
 /// </summary>
 internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState, TInput, TOutput> checker, Budget budget)
 {
@@ -97,7 +98,10 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         return returns[high];
     }
 
-    /// <summary>The operation invoked last before the monitor's order ends or goes back in time, such as a stale read; or else -1.</summary>
+    /// <summary>
+    /// Guesses the culprit from the order that the model's specialized checker (its monitor) has produced. Returns the last-invoked
+    /// operation before that order ends or goes back in time, such as a stale read; -1 if there is none.
+    /// </summary>
     private int Suspect(Operation<TInput, TOutput>[] all)
     {
         var latest = -1;

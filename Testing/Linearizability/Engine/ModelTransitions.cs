@@ -17,7 +17,7 @@ internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
     private readonly Interner<int[]> _sets = new(new ValueComparer<int[]>());
     private readonly Interner<(TInput Input, TOutput? Output, bool IsKnown)> _calls;
 
-    /// <summary>Null if no step can change a state in place.</summary>
+    /// <summary>Detects a step that changes a state in place; null if no step can do that.</summary>
     private readonly Fingerprints? _prints;
     private long _stateBytes;
 
@@ -25,7 +25,9 @@ internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
     private long _allocated;
 
     /// <param name="model">The model.</param>
-    /// <param name="isExact">Whether states and calls share an id only if nothing tells them apart.</param>
+    /// <param name="isExact">
+    /// Whether states and calls share an id only if they are indistinguishable, even by such details as the order in a hash table.
+    /// </param>
     public ModelTransitions(Model<TState, TInput, TOutput> model, bool isExact)
     {
         _model = model;
@@ -69,7 +71,8 @@ internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
         }
         catch (NotSupportedException)
         {
-            // The runtime does not hash an inline array. Equal calls share an id only to save steps.
+            // The runtime cannot hash an inline array, so give the call an id of its own. Sharing ids between equal calls is only an
+            // optimization.
             return _calls.AddUnshared(call);
         }
     }

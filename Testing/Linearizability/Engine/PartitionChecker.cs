@@ -2,9 +2,14 @@ using Wetware.Core;
 
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>Checks one partition at a time, with the model's monitor or by search. Reusable, but not safe for concurrent use.</summary>
+/// <summary>
+/// Checks one partition (the operations on one independent part of the object) at a time. It uses the model's monitor, a specialized fast
+/// checker, or else a search. Reusable, but not safe for concurrent use.
+/// </summary>
 /// <param name="model">The model.</param>
-/// <param name="keepsClientOrder">Whether <see cref="ClientOrder"/> holds.</param>
+/// <param name="keepsClientOrder">
+/// Whether the calls of one client must keep their order even if their times are equal; see <see cref="ClientOrder"/>.
+/// </param>
 internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TInput, TOutput> model, bool keepsClientOrder = false)
 {
     private readonly Schedule _schedule = new();
@@ -30,8 +35,10 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
 
     private ModelTransitions<TState, TInput, TOutput> Table => IsExact ? _exact ??= new(model, isExact: true) : _lenient;
 
-    /// <summary>Decides a partition. The order of a pass is replayed on the model.</summary>
-    /// <exception cref="InvalidOperationException">The model is no function of its state and the call.</exception>
+    /// <summary>
+    /// Decides whether a partition is linearizable. A valid order that is found is verified by replaying it on the model.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The model depends on more than its state and the call.</exception>
     public Verdict Check(Operation<TInput, TOutput>[] operations, Budget budget)
     {
         try

@@ -4,17 +4,17 @@ using Wetware.Core;
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
-/// One part of a history in the form for the search. Operations with a return are numbered in the order of their returns, and have a slot
-/// from invocation to return. So the operations that are linearized before the first unsatisfied return need only some slot bits, however
-/// long the history is. Open operations are stored separately, in the order of their invocation, because no return waits for them. Open
-/// reads are ignored, because they contain no information.
+/// The operations of one partition of a history, prepared for the search. Operations with a return are numbered in the order of their
+/// returns. Each occupies a slot (a bit position) from its invocation to its return. So a few bits say which operations in progress are
+/// already linearized, however long the history is. Open operations, whose outcome is unknown, are stored separately in the order of their
+/// invocation, because they have no return. Open reads are ignored, because they contain no information.
 /// </summary>
 internal sealed class Schedule
 {
     /// <summary>The return time of an open operation: one whose outcome is unknown.</summary>
     public const long Never = long.MaxValue;
 
-    /// <summary>The call of an open operation that the search can do without.</summary>
+    /// <summary>The call id of an open operation that no valid order needs, so that the search ignores it.</summary>
     public const int Pruned = -1;
 
     private readonly List<int> _candidates = [];
@@ -32,8 +32,8 @@ internal sealed class Schedule
     public int[] OpenVisible { get; private set; } = [];
 
     /// <summary>
-    /// The highest number of an operation that resets the state and was invoked before return p. The largest number if one of them is open,
-    /// -1 if there is none.
+    /// For each return p, the highest number of an operation that resets the state and was invoked before p. It is the largest possible
+    /// number if one such operation is open, and -1 if there is none.
     /// </summary>
     public int[] LastReset { get; private set; } = [];
 
@@ -42,7 +42,10 @@ internal sealed class Schedule
     /// <summary>Whether any operation has an <see cref="ScheduledCall.After"/>.</summary>
     public bool HasClientOrder { get; private set; }
 
-    /// <summary>Its memory. While the list of candidates grows, that exists at its old and at its new size.</summary>
+    /// <summary>
+    /// The estimated memory in bytes. The list of candidates counts three times, because its old and its new array both exist while it
+    /// grows.
+    /// </summary>
     public long Bytes => (3L * sizeof(int) * _candidates.Count) + ((long)Returned.Length * Limits.OperationBytes);
 
     /// <summary>The operations in progress at return p, by their returns. The first of them is p.</summary>

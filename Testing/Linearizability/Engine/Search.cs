@@ -3,10 +3,11 @@ using Wetware.Core;
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
-/// Searches a linearization for one part of a history, with the algorithm of Wing and Gong, Lowe's memory of visited configurations, and
-/// just-in-time linearization. A configuration consists of the first unsatisfied return, the state, and the operations linearized before
-/// that return. Reads with a correct answer are linearized at once and never branch. After its arrays have grown, a step allocates nothing.
-/// In the worst case, the time is exponential in the number of concurrent operations.
+/// Searches a linearization for one partition of a history, with the algorithm of Wing and Gong, Lowe's memory of visited configurations,
+/// and just-in-time linearization. A configuration consists of the first return whose operation is not linearized yet, the model's state,
+/// and the operations linearized ahead of that return. An open call is one whose outcome is unknown. Reads with a correct answer are
+/// linearized at once and never branch. After its arrays have grown, a step allocates nothing. In the worst case, the time is exponential
+/// in the number of concurrent operations.
 /// </summary>
 internal sealed class Search
 {
@@ -29,7 +30,7 @@ internal sealed class Search
     public ReadOnlySpan<int> Best => _trail.Best;
 
     /// <param name="schedule">The part to linearize.</param>
-    /// <param name="transitions">Its model in numbers.</param>
+    /// <param name="transitions">The model, with ids in place of its states and calls.</param>
     /// <param name="budget">Checked before each step.</param>
     public Verdict Run(Schedule schedule, Transitions transitions, Budget budget)
     {
@@ -81,7 +82,8 @@ internal sealed class Search
         Nodes = 0;
     }
 
-    // A step from the top configuration: the next candidate that leads to a new one, or back. Returns true at the end of the part.
+    // Takes one step from the top configuration: linearizes the next candidate that leads to a new configuration, or else backtracks.
+    // Returns true when the whole partition is linearized.
     private bool Advance()
     {
         ref var frame = ref _frames[_depth - 1];
@@ -243,7 +245,8 @@ internal sealed class Search
     private bool IsDue(in ScheduledCall call, ReadOnlySpan<ulong> here, int p) =>
         call.After < p || Has(here, 1, _schedule.Returned[call.After].Slot);
 
-    // A frame stores the trail before its first candidate. The operations that Settle linearized belong to the frame.
+    // Pushes a frame for a new configuration; returns false if it was visited before. The frame stores the length of the trail (the order
+    // so far) before its first candidate, which includes the operations that Settle has linearized.
     private bool Push(int trailBefore, int unobserved)
     {
         var id = _met.Add(_scratch);

@@ -1,9 +1,11 @@
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>Orders times. Those of a history are mostly in order already, which the library's sort does not use.</summary>
+/// <summary>
+/// A stable sort of timestamps. Those of a history are mostly in order already, which the base library's sort does not exploit.
+/// </summary>
 internal static class StableSort
 {
-    /// <summary>Moves for each time, on average, after which an insertion sort gives way to the library.</summary>
+    /// <summary>The average number of moves per element after which the insertion sort is abandoned for the base library's sort.</summary>
     private const int MovesMax = 32;
 
     /// <summary>The positions of the times in ascending order. Equal times keep their order.</summary>

@@ -8,7 +8,10 @@ internal sealed class Trail
     private int _bestLength;
     private int _bestReturns;
 
-    /// <summary>Invariant: both orders are equal before this place. So an operation is copied at most once for each time it is pushed.</summary>
+    /// <summary>
+    /// The length of the common prefix of the current and the best order. So an operation is copied at most once for each time it is
+    /// pushed.
+    /// </summary>
     private int _common;
 
     public int Length { get; private set; }

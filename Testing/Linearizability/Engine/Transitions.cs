@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>A model with numbers instead of states and calls. Each step is computed once. The search uses only this class.</summary>
+/// <summary>
+/// A model whose states and calls are replaced by integer ids, with each transition computed once and cached. The search sees the model
+/// only through this class.
+/// </summary>
 internal abstract class Transitions
 {
     private readonly StepTable _steps = new();
@@ -23,7 +26,7 @@ internal abstract class Transitions
         return next != StepTable.Unknown ? next : Learn(state, call);
     }
 
-    /// <summary>Whether the answer of a call stays wrong from a state on, until a call that resets the state.</summary>
+    /// <summary>Whether a call's recorded output is wrong in this state and in all later ones, until some call resets the state.</summary>
     public bool Excludes(int state, int call)
     {
         var known = _excluded.Find(state, call);

@@ -1,9 +1,14 @@
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>Verifies the order behind a pass. It shares no table and no shortcut with what has found that order.</summary>
+/// <summary>
+/// Verifies the order that proves a history linearizable. It is an independent check: it shares no table and no shortcut with the code that
+/// has found the order.
+/// </summary>
 internal static class Witness
 {
-    /// <summary>Whether the order has each known operation once, and none before one that precedes it.</summary>
+    /// <summary>
+    /// Whether the order contains each operation with a known outcome exactly once, and respects their order in real time.
+    /// </summary>
     /// <param name="history">The operations.</param>
     /// <param name="order">Their positions.</param>
     /// <param name="previous">See <see cref="ClientOrder.Previous"/>.</param>

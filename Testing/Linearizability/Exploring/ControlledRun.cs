@@ -6,7 +6,10 @@ using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Exploring;
 
-/// <summary>The threads of one run of a program, which record its history. Client 0 also does what comes before and after the clients.</summary>
+/// <summary>
+/// Runs a test program once on controlled threads, and records its history. Client 0 also makes the calls that run alone, before and after
+/// the concurrent clients.
+/// </summary>
 internal sealed class ControlledRun<TInput, TOutput>(
     Scheduler scheduler,
     Sandbox sandbox,
@@ -26,7 +29,7 @@ internal sealed class ControlledRun<TInput, TOutput>(
     private object? _system;
     private long _clock;
 
-    /// <summary>The calls in the order of their invocation. One in progress has not returned before <see cref="long.MaxValue"/>.</summary>
+    /// <summary>The calls in the order of their invocation. A call in progress has the return time <see cref="long.MaxValue"/>.</summary>
     public List<Operation<TInput, TOutput>> History { get; } = [];
 
     public FailedAssertions Assertions { get; } = new();
@@ -36,7 +39,7 @@ internal sealed class ControlledRun<TInput, TOutput>(
 
     public bool IsCreated { get; private set; }
 
-    /// <summary>The position of the call that has thrown the scheduler's failure.</summary>
+    /// <summary>The position in the history of the call that has thrown the exception that failed the run; null for none.</summary>
     public int? Thrower { get; private set; }
 
     /// <summary>An exception from the test's own code, as opposed to the object under test.</summary>

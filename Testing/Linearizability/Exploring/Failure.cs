@@ -5,7 +5,7 @@ namespace Wetware.Linearizability.Exploring;
 
 /// <summary>A run that went wrong, and all that is needed to repeat it.</summary>
 /// <param name="Program">Its calls.</param>
-/// <param name="Switches">Its schedule.</param>
+/// <param name="Switches">Its schedule, as a list of thread switches.</param>
 /// <param name="Seed">The seed of its random numbers.</param>
 /// <param name="Describe">Writes the report, which only the smallest failure needs.</param>
 internal sealed record Failure<TInput>(

@@ -24,7 +24,7 @@ internal sealed class Hang(List<ControlledThread> threads, long? steps)
             .Select(thread => (thread, StateOf(thread, threads))),
     ];
 
-    /// <summary>Whether something outside the scheduler has ended a wait.</summary>
+    /// <summary>Whether one of the waits can end after all, because something outside the scheduler has fulfilled its condition.</summary>
     public bool HasResolved => steps is null && Array.Exists(Threads, static one => one.Thread.Until?.Invoke() == true);
 
     private static ControlledThread? OwnerOf(object? resource, List<ControlledThread> all) =>

@@ -9,10 +9,12 @@ using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Exploring;
 
-/// <summary>Turns the steps of a run into text, with a row for each source line. A call that ran undisturbed has only one.</summary>
+/// <summary>
+/// Turns the steps of a run into text, with a row for each source line. A call that ran without a thread switch gets a single row.
+/// </summary>
 internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps, Operation<TInput, TOutput>[] history)
 {
-    /// <summary>The accesses that a row names.</summary>
+    /// <summary>The most memory accesses that one row lists.</summary>
     private const int ActionsMax = 6;
 
     private readonly Dictionary<object, int> _objects = new(ReferenceEqualityComparer.Instance);

@@ -1,6 +1,9 @@
 namespace Wetware.Linearizability.Files;
 
-/// <summary>Finds the output of a call in the value or the result of its completion. What is neither output nor argument is refused.</summary>
+/// <summary>
+/// Extracts the output of a call from the field "value" or "result" of its completion event in a history file. A field that is neither an
+/// output nor a repeat of the argument is refused.
+/// </summary>
 internal sealed class Completions
 {
     private readonly Structure _values = new();
@@ -15,7 +18,7 @@ internal sealed class Completions
             ? throw new HistoryFormatException(call.EndLine, "'value' and 'result' give different outputs")
             : one.Input.Result ?? one.Input.Value;
 
-    /// <summary>The output of a call that succeeds or not; null if the file does not say.</summary>
+    /// <summary>The output of a call that either succeeds or does not; null if the file does not say which.</summary>
     public bool? Flag(Operation<FileCall, bool> one) =>
         (HasOwnValue(one) ? Read(one) : one.Input.Result) switch
         {

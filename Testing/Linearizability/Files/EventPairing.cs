@@ -171,7 +171,7 @@ internal sealed class EventPairing
         return client;
     }
 
-    /// <summary>A drain is a dequeue for each of its values, and one that finds the queue empty.</summary>
+    /// <summary>Expands a call "drain" into one dequeue for each of its values, and a last dequeue that finds the queue empty.</summary>
     private void Expand(int at)
     {
         var drain = Operations[at];

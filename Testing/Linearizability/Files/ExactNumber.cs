@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Wetware.Linearizability.Files;
 
-/// <summary>A number of a file that is no <see cref="long"/>. It keeps all digits, so that different numbers never become equal.</summary>
+/// <summary>
+/// A number from a history file that does not fit a <see cref="long"/>. It keeps all digits, so that different numbers never become equal.
+/// </summary>
 /// <param name="Digits">The sign and the digits, without zeros at either end.</param>
 /// <param name="Exponent">The power of ten by which they are multiplied.</param>
 internal sealed record ExactNumber(string Digits, long Exponent)
@@ -10,7 +12,10 @@ internal sealed record ExactNumber(string Digits, long Exponent)
     /// <summary>The digits of the largest <see cref="long"/>.</summary>
     private const int WholeDigitsMax = 19;
 
-    /// <summary>A long or an exact number, so that 1 and 1.0 are equal; null for other text. Takes linear time.</summary>
+    /// <summary>
+    /// Parses a number into a long if possible, and else into an ExactNumber, so that 1 and 1.0 are equal. Returns null for other text.
+    /// Takes linear time.
+    /// </summary>
     public static object? Parse(string text)
     {
         if (Whole(text) is { } whole)

@@ -12,7 +12,10 @@ namespace Wetware.Linearizability.Files;
 /// <param name="Value">The argument, or what was read.</param>
 internal sealed record FileEvent(int Line, object? Process, string? Type, string? Function, object? Value)
 {
-    /// <summary>Fields in which other recorders put an output. To skip one would be to check less than the file says.</summary>
+    /// <summary>
+    /// The names of fields in which other tools record an output. They are detected, because ignoring one would silently check less than
+    /// the file says.
+    /// </summary>
     private static readonly string[] s_otherOutputs = ["output", "return", "ret", "response", "reply", "success", "ok"];
 
     public object? Key { get; init; }
@@ -34,10 +37,15 @@ internal sealed record FileEvent(int Line, object? Process, string? Type, string
 
     public bool IsTextLog { get; init; }
 
-    /// <summary>A field that seems to have an output which the value and the result lack.</summary>
+    /// <summary>
+    /// The name of an unsupported field that seems to hold an output which is in neither "value" nor "result"; null for none.
+    /// </summary>
     public string? StrayOutput { get; init; }
 
-    /// <summary>Names may be in any case, as the serializers of Go and .NET write them. Of two spellings, that in lower case counts.</summary>
+    /// <summary>
+    /// Creates an event from the fields of a record. Field names may be in any case, as the serializers of Go and .NET write them. If a
+    /// name occurs in two spellings, the one in lower case is used.
+    /// </summary>
     public static FileEvent Of(int line, IEnumerable<string> names, Func<string, object?> field)
     {
         var spellings = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);

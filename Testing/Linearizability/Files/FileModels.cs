@@ -77,8 +77,8 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
 
     private CheckResult CheckCounter()
     {
-        // Decide for the whole file whether adds return sums. Increments by 1 that return 1, 2, 2 do, although the first result
-        // looks like an echo of its argument.
+        // Decide for the whole file whether adds return the new sum. For example, adds of 1 that return 1, 2 and 2 return sums, although
+        // the first result looks like an echo of its argument.
         var hasSums = Array.Exists(calls, one => one.Input.Function == "add" && _outputs.HasOwnValue(one));
         return Check(Model.Counter((_initial ?? 0L) as long? ?? throw BadInitial("a whole number")), Counter);
 
@@ -178,7 +178,7 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
         var model = Model.MultiRegister<object, object>(_initial is IDictionary ? null : _initial);
         foreach (DictionaryEntry entry in _initial as IDictionary ?? new Hashtable())
         {
-            // JSON has only strings for keys.
+            // JSON keys are always strings, so a key that looks like a number is also added as that number.
             var number = entry.Key is string { Length: > 0 } name ? ExactNumber.Parse(name) : null;
             model = model with { Initial = model.Initial.SetItem(entry.Key, entry.Value).SetItem(number ?? entry.Key, entry.Value) };
         }
@@ -236,7 +236,10 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
             };
     }
 
-    /// <summary>If a recorder has another name for the field, all calls write and read null, and every history is linearizable.</summary>
+    /// <summary>
+    /// Refuses a file in which no call has a value. If a recorder uses another name for that field, all calls would write and read null,
+    /// and every history would pass.
+    /// </summary>
     private void RequireValues()
     {
         var first = Array.FindIndex(calls, static one => one.Input.Function is "write" or "put" or "add");

@@ -2,7 +2,10 @@ using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Files;
 
-/// <summary>Checks a file as its options say. Where they leave a choice, it finds out whether the verdict depends on it.</summary>
+/// <summary>
+/// Checks a history file with the given options. If an option is unset and the file can be interpreted in two ways, it finds out whether
+/// the verdict depends on the choice.
+/// </summary>
 internal sealed class Interpretations(EventPairing events, string model, CheckOptions options, Budget budget)
 {
     public CheckResult Check(HistoryOptions chosen)

@@ -27,7 +27,8 @@ internal static partial class JepsenLog
             }
             else if (!line.StartsWith(":nemesis", StringComparison.Ordinal))
             {
-                // After the run, the analysis may quote bare events again. But an event in another layout must not get lost.
+                // A line without a logger's name is skipped, because Jepsen's analysis may quote events after the run. But an event from an
+                // unknown logger is refused, so that it is not silently lost.
                 if (Anywhere().Match(line) is { Success: true, Index: > 0 })
                 {
                     throw new HistoryFormatException(number, "this looks like an event, but not of the logger jepsen.util or jepsen.print");

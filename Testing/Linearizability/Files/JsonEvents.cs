@@ -44,7 +44,10 @@ internal static class JsonEvents
         }
     }
 
-    /// <summary>The text up to the comma or bracket after an item, so that each has its line, and the array is never in memory.</summary>
+    /// <summary>
+    /// Reads the text of the next array item, up to the comma or bracket after it. So each item has its own line number, and the whole
+    /// array is never in memory.
+    /// </summary>
     private static string NextItem(Scanner text)
     {
         var (item, depth, isQuoted) = (new StringBuilder(), 0, false);

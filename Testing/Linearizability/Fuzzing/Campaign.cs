@@ -17,7 +17,7 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
 )
 {
     /// <summary>
-    /// The factor by which a candidate gets more runs during shrinking. Missing its failure makes the report longer than necessary.
+    /// How many times more runs a candidate program gets during shrinking. If its failure is missed, the report is longer than necessary.
     /// </summary>
     private const int ShrinkEffort = 5;
 
@@ -26,10 +26,15 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
 
     private const int RunsDefault = 2_000;
 
-    /// <summary>The runs with overlap that are wanted for each program. A test with a tenth of them has not checked enough to pass.</summary>
+    /// <summary>
+    /// Caps the number of runs with overlapping calls that a test aims for, per program. A test that reaches less than a tenth of its aim
+    /// has not checked enough to pass.
+    /// </summary>
     private const int OverlapsPerProgram = 20;
 
-    /// <summary>How long a test goes on beyond its programs while it lacks those runs, as on a busy computer.</summary>
+    /// <summary>
+    /// How long a test continues with extra programs while it has too few runs with overlapping calls, as on a busy host.
+    /// </summary>
     private static readonly TimeSpan s_extraTime = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan s_programTime = TimeSpan.FromMilliseconds(100);

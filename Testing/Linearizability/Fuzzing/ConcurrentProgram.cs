@@ -4,7 +4,9 @@ using Wetware.Core;
 
 namespace Wetware.Linearizability.Fuzzing;
 
-/// <summary>The calls of a test. Those before and after the clients run alone, as client 0.</summary>
+/// <summary>
+/// A generated test program: the calls of each concurrent client, and the calls that run alone before and after them, as client 0.
+/// </summary>
 internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Clients, TInput[] After)
 {
     /// <summary>The size for FsCheck's generators in the last program, as in its own runner.</summary>
@@ -22,7 +24,9 @@ internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Cli
     /// <param name="random">Decides everything.</param>
     /// <param name="clientsMax">The most clients.</param>
     /// <param name="callsMax">The most calls of each.</param>
-    /// <param name="progress">From 0 to 1. Values grow with it, because small ones collide more often.</param>
+    /// <param name="progress">
+    /// The progress of the test, from 0 to 1. The generated values grow with it; it starts with small ones because they collide more often.
+    /// </param>
     public static ConcurrentProgram<TInput> Draw(Gen<TInput> calls, Prng random, int clientsMax, int callsMax, double progress)
     {
         var clients = Enumerable.Range(0, random.Between(Math.Min(2, clientsMax), clientsMax));

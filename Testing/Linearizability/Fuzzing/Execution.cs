@@ -38,7 +38,9 @@ internal sealed class Execution<TInput, TOutput>
 
     public bool HasHung { get; set; }
 
-    /// <summary>The history at the moment at which the run was given up. Later, its calls are interrupted.</summary>
+    /// <summary>
+    /// The history at the moment when the run was abandoned, before its remaining calls were interrupted; null if it was not abandoned.
+    /// </summary>
     public Operation<TInput, TOutput>[]? Abandoned { get; set; }
 
     /// <summary>Grows with each invocation and return.</summary>

@@ -11,7 +11,10 @@ internal sealed class Judge<TState, TInput, TOutput>(
 {
     private readonly PartitionChecker<TState, TInput, TOutput> _checker = new(model);
 
-    /// <summary>In this model, a waiting call fits exactly the states in which it may block, and has no effect.</summary>
+    /// <summary>
+    /// Checks whether calls may block. In its model, a call that is still waiting is valid exactly in the states in which it may block, and
+    /// has no effect.
+    /// </summary>
     private readonly PartitionChecker<TState, (TInput Input, bool IsWaiting), TOutput> _waits = new(
         new(model.Initial)
         {
@@ -26,7 +29,10 @@ internal sealed class Judge<TState, TInput, TOutput>(
         }
     );
 
-    /// <summary>The result unless the history passes. One run may lack a known outcome, as long as the test has one.</summary>
+    /// <summary>
+    /// Returns the check's result if the history fails or is undecided, and null if it passes. A history without any known outcome passes
+    /// here; only the whole test must have one.
+    /// </summary>
     public CheckResult? FindWrong(Operation<TInput, TOutput>[] history) =>
         Array.Exists(history, static one => one.IsKnown)
         && Checker.Check(_checker, history, default, options, options.Start(cancellationToken))

@@ -5,7 +5,9 @@ using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Fuzzing;
 
-/// <summary>Draws programs. The model says which of their first calls would block, and which make the object larger.</summary>
+/// <summary>
+/// Generates random test programs. It runs their first calls on the model, to learn which would block and which make the object larger.
+/// </summary>
 internal sealed class ProgramSource<TState, TInput, TOutput>(
     Model<TState, TInput, TOutput> model,
     Gen<TInput> calls,
@@ -13,7 +15,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
     int callsMax
 )
 {
-    /// <summary>The calls among which one is chosen to fill the object.</summary>
+    /// <summary>The number of random calls from which one is chosen at each step of filling the object.</summary>
     private const int FillChoices = 6;
 
     /// <summary>The first programs are small, so that a simple bug needs little shrinking.</summary>
@@ -23,7 +25,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
     private readonly Fingerprints _prints = new();
 
     /// <param name="random">Decides everything.</param>
-    /// <param name="progress">From 0 to 1. Values grow with it.</param>
+    /// <param name="progress">The progress of the test, from 0 to 1. The generated values grow with it.</param>
     public ConcurrentProgram<TInput> Draw(Prng random, double progress) =>
         Unblocked(ConcurrentProgram<TInput>.Draw(calls, random, clientsMax, callsMax, progress));
 
@@ -82,7 +84,9 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
 
     private ValueTuple<object?> KeyOf(TInput call) => new(model.PartitionKey?.Invoke(call));
 
-    /// <summary>How much a call adds to the model's state. To leave the initial state counts as growth, for the keys of a map.</summary>
+    /// <summary>
+    /// How much a call grows the model's state. Leaving the initial state counts as growth, so that writing a new key of a map counts too.
+    /// </summary>
     private int Growth(TInput call)
     {
         return Next(call) is [var next] ? Weight(next) - Weight(_states.GetValueOrDefault(KeyOf(call), model.Initial)) : 0;

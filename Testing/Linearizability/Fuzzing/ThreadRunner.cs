@@ -23,7 +23,9 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
 
     private static readonly TimeSpan s_batchTime = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>How long a thread spins for another to run at the same moment. On a busy computer, they otherwise take turns on one core.</summary>
+    /// <summary>
+    /// How long a thread spins until a second thread is running too. On a busy host, the threads would otherwise take turns on one core.
+    /// </summary>
     private static readonly TimeSpan s_partnerTime = TimeSpan.FromMicroseconds(200);
 
     /// <summary>How often a run that has not ended is examined.</summary>
@@ -161,7 +163,9 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
 
         public ConcurrentQueue<Execution<TInput, TOutput>> Done { get; } = [];
 
-        /// <summary>The run and its object. Thread 0 sets them before a meeting, and the others read them after it.</summary>
+        /// <summary>
+        /// The current run and its object. Thread 0 sets them before a barrier (Meet), and the other threads read them after it.
+        /// </summary>
         public Execution<TInput, TOutput>? Current { get; set; }
 
         public TSystem System { get; set; } = default!;

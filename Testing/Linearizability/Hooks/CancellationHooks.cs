@@ -2,7 +2,7 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Cancellation after a time, and the disposals that wait for a callback which runs on another thread.</summary>
+/// <summary>Hooks that cancel tokens in virtual time, and that control the disposals which wait for a callback on another thread.</summary>
 internal static class CancellationHooks
 {
     [Replaces(typeof(CancellationTokenSource))]

@@ -96,7 +96,9 @@ internal static class ClockHooks
         return VirtualHost.Current?.Elapsed + TimeSpan.FromDays(1);
     }
 
-    /// <summary>The members of <see cref="DateTimeOffset"/>, whose names are taken above.</summary>
+    /// <summary>
+    /// The hooks for <see cref="DateTimeOffset"/>. They need a class of their own, because the hooks for DateTime have the same names.
+    /// </summary>
     internal static class Offsets
     {
         [Replaces(typeof(DateTimeOffset))]

@@ -6,8 +6,8 @@ using Wetware.Linearizability.Values;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Random numbers, and the hashes that differ between processes. They choose buckets and stripes, so a seed would not replay without this.
-/// Invariant: all ways to hash a value agree.
+/// Hooks that make random numbers and hash codes deterministic. Hash codes otherwise differ between processes, and they choose buckets and
+/// lock stripes, so a seed would not replay. Invariant: all ways to hash a value give the same result.
 /// </summary>
 internal static class EntropyHooks
 {

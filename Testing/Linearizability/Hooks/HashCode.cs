@@ -2,7 +2,7 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Takes the place of the base library's type, whose seed differs between processes.</summary>
+/// <summary>Replaces System.HashCode in rewritten code, because the seed of that type differs between processes.</summary>
 internal struct HashCode
 {
     private ulong _state;

@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>An <see cref="HttpClient"/> would set a real timer. So it has no timeout, and its first handler keeps one in virtual time.</summary>
+/// <summary>
+/// Hooks for <see cref="HttpClient"/>, whose timeout would set a real timer. The client gets no timeout; instead, its outermost handler
+/// enforces the timeout in virtual time.
+/// </summary>
 internal static class HttpHooks
 {
     private static readonly ConditionalWeakTable<HttpClient, Deadline> s_deadlines = [];

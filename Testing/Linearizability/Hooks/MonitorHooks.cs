@@ -163,7 +163,10 @@ internal static class MonitorHooks
         where T : class =>
         ControlledThread.Current is not { } thread || thread.Scheduler.Block(thread, gate, () => !IsHeldByOther(thread, gate), limit.Time);
 
-    /// <summary>Records the owner. If the real lock is not free, an earlier run or a thread of the test has kept it, which is a deadlock.</summary>
+    /// <summary>
+    /// Records the thread as the lock's owner if it got the real lock. If it did not, an earlier run or an uncontrolled thread of the test
+    /// still holds the lock, and the thread waits as in a deadlock.
+    /// </summary>
     private static bool Settle<T>(T gate, WaitLimit limit, bool isTaken)
         where T : class
     {

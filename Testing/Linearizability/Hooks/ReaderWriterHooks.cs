@@ -3,8 +3,9 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// The real lock decides who may enter, but does not know who waits in the scheduler. So its rule for that is here: while a writer waits,
-/// no thread begins to read. A reader that waits for a second reader can therefore deadlock with a writer that arrives between them.
+/// Hooks for ReaderWriterLockSlim. The real lock decides who may enter, but does not know which threads wait in the scheduler. So its rule
+/// for waiters is reimplemented here: while a writer waits, no thread begins to read. A reader that waits for a second reader can therefore
+/// deadlock with a writer that arrives between them.
 /// </summary>
 internal static class ReaderWriterHooks
 {

@@ -1,9 +1,10 @@
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Rewritten code calls this method instead of the one of the base library with the same name and parameters. The first parameter stands for
-/// <c>this</c>, and a last <see cref="WaitLimit"/> for any timeout and token. A getter has its property's name, and a constructor
-/// <c>New</c> and its type's. On a thread that is not controlled, the method does what the original does.
+/// Marks a hook: a method that rewritten code calls instead of the base library's method with the same name and parameters. The first
+/// parameter stands for <c>this</c>, and a last <see cref="WaitLimit"/> for any timeout and token. The hook for a getter is named like the
+/// property, and the hook for a constructor is named <c>New</c> plus the name of the type. On a thread that is not controlled, the method
+/// does what the original does.
 /// </summary>
 /// <param name="owner">The type of a static method or a constructor.</param>
 [AttributeUsage(AttributeTargets.Method)]

@@ -3,7 +3,9 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>The ways to wait for a task. Awaits need no hook, because <see cref="PoolCapture"/> catches their continuations.</summary>
+/// <summary>
+/// Hooks for the ways to wait for a task. Awaits need no hook, because <see cref="PoolCapture"/> catches their continuations.
+/// </summary>
 internal static class TaskHooks
 {
     [Replaces(typeof(Task))]
@@ -125,7 +127,7 @@ internal static class TaskHooks
         }
     }
 
-    /// <summary>Lets others run until the task has ended.</summary>
+    /// <summary>Blocks in the scheduler, so that other threads run, until the task has completed. Returns the task.</summary>
     public static TTask Ended<TTask>(TTask task)
         where TTask : Task => Polled(task, static one => one.IsCompleted);
 

@@ -3,10 +3,13 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Threads, their ids, spinning and the thread pool.</summary>
+/// <summary>Hooks for threads, their ids, spinning and the thread pool.</summary>
 internal static class ThreadHooks
 {
-    /// <summary>The same on each computer, because the number of stripes in a table often follows from it.</summary>
+    /// <summary>
+    /// The processor count that rewritten code sees. It is the same on every host, because the number of lock stripes in a table often
+    /// depends on it.
+    /// </summary>
     private const int Processors = 4;
 
     /// <summary>The spins after which <see cref="System.Threading.SpinWait"/> yields on a computer with several cores.</summary>
@@ -202,7 +205,7 @@ internal static class ThreadHooks
     public static bool UnsafeQueueUserWorkItem(IThreadPoolWorkItem work, bool preferLocal) =>
         ThreadPool.UnsafeQueueUserWorkItem(work, IsLocal(preferLocal));
 
-    /// <summary>Lets others run. Returns false if the time is over.</summary>
+    /// <summary>Yields to other threads. Returns false if the timeout has passed.</summary>
     public static bool SpinWithin(long started, TimeSpan timeout)
     {
         Yield();

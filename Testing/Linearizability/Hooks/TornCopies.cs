@@ -3,8 +3,9 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Copies memory in two halves, with a possible switch between them. So the source of a copy need not be reported as a race: a reader that
-/// trusts it gets a torn value, and one that checks a version afterwards raises no alarm. Invalid and overlapping copies stay whole.
+/// Copies memory in two halves, with a possible switch between them. So a concurrent write to the source need not be reported as a data
+/// race. A reader that trusts the copy gets a torn value and fails, while a reader that validates it with a version number, as in a
+/// seqlock, passes. Invalid and overlapping copies are not split.
 /// </summary>
 internal static class TornCopies
 {
@@ -46,7 +47,7 @@ internal static class TornCopies
         var isValid =
             AreVectors(source, target) && Fits(Buffer.ByteLength(source), from, count) && Fits(Buffer.ByteLength(target), to, count);
 
-        // No element is split.
+        // Round the half down to whole elements, so that no element is split.
         var half = isValid ? (count / 2) & -(Buffer.ByteLength(source) / Math.Max(1, source.Length)) : 0;
         if (half > 0)
         {

@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Takes the place of the base library's type, which uses the global queue of the thread pool.</summary>
+/// <summary>
+/// Replaces the base library's YieldAwaitable in rewritten code. The original uses the global queue of the thread pool, which the scheduler
+/// cannot intercept.
+/// </summary>
 [SuppressMessage("Performance", "CA1822", Justification = "The members are those of the original.")]
 internal readonly struct YieldAwaitable
 {

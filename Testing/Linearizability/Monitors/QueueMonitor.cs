@@ -7,9 +7,9 @@ namespace Wetware.Linearizability.Monitors;
 /// Decides in O(n log n) whether a history of a FIFO queue with distinct values is linearizable. For complete histories, it uses the
 /// criterion of Henzinger, Sezgin and Vafeiadis (Aspect-Oriented Linearizability Proofs, CONCUR 2013): each dequeued value was enqueued, no
 /// value is dequeued twice, no two values are dequeued against the certain order of their enqueues, and no dequeue returns empty while the
-/// queue certainly contained a value at every moment. Open enqueues of values that were never dequeued are ignored. Open dequeues, the
-/// earliest first, take the values that were never dequeued, the earliest return first. No other matching is better, because swapping two
-/// pairs never helps.
+/// queue certainly contained a value at every moment. An open call is one whose outcome is unknown. Open enqueues of values that were never
+/// dequeued are ignored. The values that no known dequeue has returned are matched with the open dequeues: the value whose enqueue returned
+/// first goes to the earliest dequeue. No other matching is better, because swapping two pairs never helps.
 /// </summary>
 /// <param name="isOrdered">False for a queue that delivers in any order, to which the other conditions apply.</param>
 internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, object?>
@@ -112,7 +112,8 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
     }
 
     /// <summary>
-    /// Removes whole values and empty dequeues. That never turns a linearizable history into another, so the rest proves the failure.
+    /// Minimizes a failing history by removing all calls of a value together, and dequeues that found the queue empty. Such removals keep a
+    /// linearizable history linearizable, so the rest still proves the failure.
     /// </summary>
     public int[]? Minimize(Operation<QueueCall<T>, object?>[] history, Budget budget)
     {
@@ -171,7 +172,8 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
         return true;
     }
 
-    // A value is enqueued before it is dequeued, whatever the returns say. Then the open dequeues take the remaining values.
+    // Narrows the intervals of each value's enqueue and dequeue, because the enqueue must come first. Then matches the remaining values
+    // with the open dequeues.
     private Span[] Tighten()
     {
         var kept = 0;
@@ -254,8 +256,9 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
     }
 
     /// <summary>
-    /// Gives each call its earliest moment. Of the values that may be enqueued next, the one that can leave first goes first, and a value
-    /// that cannot leave before an empty dequeue enters after it.
+    /// Builds a valid order by giving each call its earliest possible moment. Among the values that may be enqueued next, the one that can
+    /// be dequeued first goes first. A value that cannot be dequeued before a dequeue that found the queue empty is enqueued after that
+    /// dequeue.
     /// </summary>
     private void Arrange(Span[] byInEnd, int[] byIn, List<int> order)
     {

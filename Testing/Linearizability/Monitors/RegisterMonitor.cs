@@ -9,7 +9,7 @@ namespace Wetware.Linearizability.Monitors;
 /// there is one (Gibbons and Korach, Testing Shared Memories, 1997).
 /// </summary>
 /// <param name="initial">The first value.</param>
-/// <param name="view">The parts of a call.</param>
+/// <param name="view">Converts the model's call to a call of a register.</param>
 internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, RegisterCall<object>> view) : IMonitor<TInput, object?>
 {
     private readonly Interner<object?> _values = new(new Structure());

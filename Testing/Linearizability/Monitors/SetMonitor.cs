@@ -101,7 +101,10 @@ internal sealed class SetMonitor<T>(ImmutableHashSet<T> initial, bool readsAll) 
         }
     }
 
-    /// <summary>The reads follow each other by size, and each add comes just before the first read that has its element.</summary>
+    /// <summary>
+    /// Checks a set that only grows. The reads are ordered by the size of their outputs, and each add is placed just before the first read
+    /// that contains its element.
+    /// </summary>
     private Verdict? CheckGrowth(Operation<SetCall<T>, object?>[] history, List<int> order, Budget budget)
     {
         _elements.Clear();

@@ -7,7 +7,10 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
 {
     public SiteId Site { get; init; }
 
-    /// <summary>With <see cref="Step"/>, it finds the access again when the schedule is repeated. See <see cref="Switch"/>.</summary>
+    /// <summary>
+    /// The call or other activity of the thread in which the access happens. With <see cref="Step"/>, it identifies the access when the
+    /// schedule is repeated. See <see cref="Switch"/>.
+    /// </summary>
     public int Activity { get; init; }
 
     public int Step { get; init; }
@@ -18,7 +21,10 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
     /// <summary>The elements that it uses, if the target is an array or a span.</summary>
     public Extent? Extent { get; init; }
 
-    /// <summary>Why a conflict may be harmless; none for an object of the base library, which is known to break.</summary>
+    /// <summary>
+    /// The kind of gap that a test can accept if a conflict here is harmless. None for an object of the base library, which is known not to
+    /// be thread-safe.
+    /// </summary>
     public GapKinds Gap { get; init; }
 
     public string TargetName => Target is Extent ? "span" : Target.GetType().Name.Split('`')[0];

@@ -4,7 +4,9 @@ using System.Runtime.InteropServices;
 namespace Wetware.Linearizability.Races;
 
 /// <summary>The bytes of an array or a span that a call uses.</summary>
-/// <param name="Array">Null for a span, whose owner cannot be known. Its memory is pinned while its thread stands before the call.</param>
+/// <param name="Array">
+/// The array; null for a span, whose owner cannot be known. A span's memory is pinned while its thread is stopped before the call.
+/// </param>
 /// <param name="Start">The offset in the array, or the address of the span.</param>
 /// <param name="Bytes">More than zero.</param>
 internal sealed record Extent(Array? Array, long Start, long Bytes)

@@ -1,8 +1,8 @@
 namespace Wetware.Linearizability.Races;
 
 /// <summary>
-/// Says by its name whether a member of the base library changes its object. One that is not known to read is a write. An argument is
-/// described by one of the constants here.
+/// Classifies a member of the base library, by its name, as reading or changing its object. A member that is not known to be a read counts
+/// as a write. The constants are pseudo-members that say how a call uses an argument.
 /// </summary>
 internal static class MemberNames
 {

@@ -5,8 +5,11 @@ using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Races;
 
-/// <summary>Finds the objects that a call uses through one operand: itself, or what is behind a view, an enumerator or a lazy query.</summary>
-/// <param name="isRewritten">Whether an assembly has probes of its own.</param>
+/// <summary>
+/// Finds the objects that a call uses through one operand (its receiver or an argument): the operand itself, or the collection behind a
+/// view, an enumerator or a lazy query.
+/// </summary>
+/// <param name="isRewritten">Whether an assembly is rewritten, so that its own accesses are already instrumented.</param>
 internal sealed class Operands(Predicate<Assembly> isRewritten)
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
@@ -38,7 +41,10 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
     private static bool IsSequence(Type type) => typeof(IEnumerable).IsAssignableFrom(type) || typeof(IEnumerator).IsAssignableFrom(type);
 
-    /// <summary>The fields of a view that lead to what it shows. A field for an item does not, even if the items are collections.</summary>
+    /// <summary>
+    /// The fields of a view that refer to its underlying collections. A field that holds an item is left out, even if the items are
+    /// collections.
+    /// </summary>
     private static FieldInfo[] SourcesOf(Type view) =>
         Array.FindAll(Shape.FieldsOf(view), field =>
             field.FieldType is { IsValueType: false, IsArray: false } type
@@ -245,7 +251,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
     /// <param name="Use">What happens to the object itself.</param>
     /// <param name="Sources">The fields that lead to other objects.</param>
-    /// <param name="OnSources">The member that stands for what happens to those.</param>
+    /// <param name="OnSources">The pseudo-member (see MemberNames) that says how the objects in those fields are used.</param>
     private sealed record Effect(Use Use, FieldInfo[] Sources, string OnSources)
     {
         public static Effect Nothing { get; } = new(Use.None, [], "");
@@ -259,7 +265,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         /// <summary>Finds further objects, such as its items or its children.</summary>
         public Func<object, IEnumerable>? FindParts { get; init; }
 
-        /// <summary>The member that stands for what happens to those.</summary>
+        /// <summary>The pseudo-member (see MemberNames) that says how the objects that FindParts returns are used.</summary>
         public string OnParts { get; init; } = "";
     }
 }

@@ -7,7 +7,9 @@ using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Races;
 
-/// <summary>The other objects that a call reaches through an object of the base library.</summary>
+/// <summary>
+/// Finds the other objects that a call on an object of the base library also uses, such as a writer's stream or a node's children.
+/// </summary>
 internal static class Parts
 {
     /// <summary>The members of a node that read all the nodes below it.</summary>
@@ -29,7 +31,9 @@ internal static class Parts
             )
         );
 
-    /// <summary>What finds the objects that a member uses as it uses this one; null for none.</summary>
+    /// <summary>
+    /// Returns a function that finds the further objects which a member uses in the same way as its receiver; null if there are none.
+    /// </summary>
     public static Func<object, IEnumerable>? FinderOf(Type type, string member)
     {
         var isDeep = MemberNames.Has(s_deepReads, member);
@@ -43,7 +47,10 @@ internal static class Parts
         };
     }
 
-    /// <summary>What finds the items of a collection without taking a lock or running a query; null if that is not known, or they are plain.</summary>
+    /// <summary>
+    /// Returns a function that lists the items of a collection without taking a lock or running a query. Null if no such way is known, or
+    /// if the items are scalars.
+    /// </summary>
     public static Func<object, IEnumerable>? ItemFinderOf(Type type) =>
         (type.GetElementType() ?? type.GenericTypeArguments.LastOrDefault()) is { } item && Shape.IsScalar(item) ? null
         : !type.IsArray && !Shape.IsIn(type, "System.Collections") ? null

@@ -7,17 +7,24 @@ namespace Wetware.Linearizability.Races;
 /// <summary>
 /// Finds data races on the objects of code that is not rewritten, whose calls are single steps. It tracks happens-before with vector clocks
 /// (Flanagan and Freund, FastTrack, PLDI 2009), so two accesses need not be near each other in a run. But it cannot see each way in which
-/// the core library orders threads. So an unordered pair is only a <see cref="Suspect"/>, and the next run holds its first access back. A
-/// race is reported when two threads stand before conflicting accesses at once, which correct code never does.
+/// the core library orders threads. So an unordered pair of accesses is only a <see cref="Suspect"/>, and the next run stops the first
+/// thread just before its access. A race is reported when two threads are about to make conflicting accesses at once, which correct code
+/// never does.
 /// </summary>
-/// <param name="isRewritten">Whether an assembly has probes of its own.</param>
+/// <param name="isRewritten">Whether an assembly is rewritten, so that its own accesses are already instrumented.</param>
 /// <param name="accepted">The conflicts that are only listed.</param>
 internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds accepted)
 {
-    /// <summary>The entries of a vector clock. Further threads share them, which only hides suspects.</summary>
+    /// <summary>
+    /// The number of entries of a vector clock. Further threads share entries, which can hide a suspected race, but never reports a false
+    /// one.
+    /// </summary>
     private const int Slots = 64;
 
-    /// <summary>A pair of sites is suspected this often, and from then on once in <see cref="SuspicionPeriod"/> runs.</summary>
+    /// <summary>
+    /// The number of times that the same pair of code locations is reported as a suspect. After that, it is reported only once in
+    /// <see cref="SuspicionPeriod"/> runs.
+    /// </summary>
     private const int SuspicionsMin = 4;
     private const int SuspicionPeriod = 32;
 
@@ -40,10 +47,15 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// <summary>The first access of an unordered pair in this run.</summary>
     public Access? Suspect { get; private set; }
 
-    /// <summary>The objects that several threads have used unwatched in any run, each with a place of that.</summary>
+    /// <summary>
+    /// The objects that several threads have used in any run, but whose uses the detector cannot classify, each with one code location of
+    /// such a use.
+    /// </summary>
     public HashSet<(string Name, SiteId Site)> Unwatched { get; } = [];
 
-    /// <summary>The detector of the thread's test; null while its steps do not count.</summary>
+    /// <summary>
+    /// The race detector of a controlled thread; null during an atomic section or an aborted run, whose accesses are not checked.
+    /// </summary>
     public static RaceDetector? Of(ControlledThread? thread) =>
         thread is { AtomicDepth: 0, Scheduler.IsAborting: false } ? thread.Scheduler.Detector as RaceDetector : null;
 

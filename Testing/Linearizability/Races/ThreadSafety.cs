@@ -5,10 +5,15 @@ using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Races;
 
-/// <summary>What is known about the types of the base library. A type that is not known to be thread-safe or immutable is neither.</summary>
+/// <summary>
+/// What is known about the thread safety of the base library's types. A type that is not known to be thread-safe or immutable is assumed to
+/// be unsafe.
+/// </summary>
 internal static class ThreadSafety
 {
-    /// <summary>Namespaces with what is below them, and types with those that derive from them.</summary>
+    /// <summary>
+    /// The thread-safe types. A namespace includes its nested namespaces, and a type includes the types that derive from it.
+    /// </summary>
     private static readonly string[] s_safe =
     [
         "System.Attribute",

@@ -16,6 +16,6 @@ internal enum Use
     /// <summary>As <see cref="Synchronize"/>, but later calls are not ordered after this one: readers share a lock.</summary>
     Acquire,
 
-    /// <summary>It cannot be known.</summary>
+    /// <summary>The effect of the call on the object cannot be determined.</summary>
     Unwatched,
 }

@@ -17,6 +17,8 @@ internal sealed record Bar(string Name, int Client, string Text, long Invoked, l
     /// <summary>The model's state after it, if it has a place.</summary>
     public string State { get; init; } = "";
 
-    /// <summary>What is wrong with it; null for all but the culprit.</summary>
+    /// <summary>
+    /// What is wrong with the operation. It is set only for the culprit, the first operation that no valid order explains.
+    /// </summary>
     public string? Fault { get; init; }
 }

@@ -7,7 +7,9 @@ using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Reports;
 
-/// <summary>Explains a verdict. It searches again, so that a check whose report nobody reads keeps no orders and no states.</summary>
+/// <summary>
+/// Explains a verdict. It repeats the search, so that the original check need not keep orders and states for a report that nobody may read.
+/// </summary>
 internal sealed class Diagnosis<TState, TInput, TOutput>(
     PartitionChecker<TState, TInput, TOutput> original,
     Operation<TInput, TOutput>[] history,
@@ -102,7 +104,10 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
     private PartitionChecker<TState, TInput, TOutput> NewChecker() =>
         new(original.Model, original.KeepsClientOrder) { IsExact = original.IsExact };
 
-    /// <summary>The failed calls with whose effect the history is linearizable up to the culprit, the latest first.</summary>
+    /// <summary>
+    /// The calls that were reported as failed, but would make the history linearizable up to the culprit (the first wrong operation) if
+    /// they had taken effect. The latest comes first.
+    /// </summary>
     private IEnumerable<int> Explaining(Partition partition, int[] counterexample, int culprit)
     {
         var (checker, budget, end) = (NewChecker(), Start(), history[culprit].End);

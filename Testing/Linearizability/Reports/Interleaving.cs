@@ -7,7 +7,10 @@ namespace Wetware.Linearizability.Reports;
 /// <param name="IsComplete">False if the run had more steps than were recorded.</param>
 internal sealed record Interleaving(List<Interleaving.Row> Rows, bool IsComplete)
 {
-    /// <summary>The rows at each end of a thread's turn that the text keeps. The timeline has them all.</summary>
+    /// <summary>
+    /// The number of rows that the text keeps at the start and at the end of each uninterrupted run of a thread. The HTML timeline has all
+    /// rows.
+    /// </summary>
     private const int EdgeRows = 12;
 
     private const int TurnsMax = 40;

@@ -12,7 +12,7 @@ internal sealed class Carrier
 
     public ControlledThread? Assigned { get; set; }
 
-    /// <summary>The host of the last run in which it took part.</summary>
+    /// <summary>The virtual clock and random source of the last run in which this thread took part.</summary>
     public VirtualHost? Host { get; set; }
 
     public PoolCapture? Pool { get; private set; }

@@ -19,7 +19,7 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 
     public Action Body => body;
 
-    /// <summary>Whether it is a work item, which takes any free carrier.</summary>
+    /// <summary>Whether it is a work item of the thread pool, which runs on any free real thread (a carrier).</summary>
     public bool IsPooled { get; init; }
 
     /// <summary>The simulated process that it belongs to, if the run has processes.</summary>
@@ -34,7 +34,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>The thread whose execution context it runs in.</summary>
     public ControlledThread? Origin { get; set; }
 
-    /// <summary>See <see cref="Switch"/>.</summary>
+    /// <summary>
+    /// The id of what the thread is doing, such as one call of the test. Recorded thread switches refer to it; see <see cref="Switch"/>.
+    /// </summary>
     public int Activity { get; set; } = -id - 2;
 
     public int Steps { get; set; }

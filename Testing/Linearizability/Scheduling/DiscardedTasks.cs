@@ -1,6 +1,8 @@
 namespace Wetware.Linearizability.Scheduling;
 
-/// <summary>The tasks of one run that the user's code has started and thrown away, so that nobody sees how they end.</summary>
+/// <summary>
+/// The tasks of one run that the user's code has started and never awaited or stored, so that their exceptions go unseen.
+/// </summary>
 internal sealed class DiscardedTasks
 {
     /// <summary>The list is cleared of the tasks that have succeeded whenever it has grown by this many.</summary>
@@ -9,7 +11,10 @@ internal sealed class DiscardedTasks
     private readonly List<(Task Task, string Place)> _tasks = [];
     private int _added;
 
-    /// <summary>One for each task that has failed or not ended. A failed assertion is a gap of another kind.</summary>
+    /// <summary>
+    /// A gap (a note of unchecked behaviour) for each task that has failed or not ended. A failed assertion is left out, because it is
+    /// reported as another kind of gap.
+    /// </summary>
     public IEnumerable<Gap> Gaps =>
         from one in _tasks
         where !one.Task.IsCompleted || (FailureOf(one.Task) is { } failure && !FailedAssertions.IsAssertion(failure.GetType()))
@@ -19,8 +24,8 @@ internal sealed class DiscardedTasks
         );
 
     /// <summary>
-    /// The first exception of a type that nobody throws on purpose. Others may be meant: a fake throws <see cref="IOException"/> to show
-    /// that the caller does not depend on it.
+    /// The first exception of a type that indicates a bug. Other types may be intended: a fake can throw <see cref="IOException"/> to show
+    /// that its caller does not depend on it.
     /// </summary>
     public Exception? FirstBug =>
         _tasks

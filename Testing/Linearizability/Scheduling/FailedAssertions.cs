@@ -4,8 +4,8 @@ using System.Reflection;
 namespace Wetware.Linearizability.Scheduling;
 
 /// <summary>
-/// The assertions that have failed in one run, whoever has caught them. A test expects one if it is thrown, or thrown again by an await,
-/// below a method such as <c>Assert.Throws</c> or below a <c>catch</c> that names its type.
+/// The assertions that have failed in one run, even if their exceptions were caught. A failure counts as expected if it is thrown, or
+/// rethrown by an await, inside a method such as <c>Assert.Throws</c> or inside a <c>try</c> whose <c>catch</c> names its type.
 /// </summary>
 internal sealed class FailedAssertions
 {
@@ -15,7 +15,9 @@ internal sealed class FailedAssertions
 
     public Exception? FirstUnexpected => _failed.Find(failure => !_expected.Contains(failure));
 
-    /// <summary>Call it from the first chance of an exception, while its stack is still there.</summary>
+    /// <summary>
+    /// Records an exception if it is a failed assertion. Call it from the first-chance notification, before the stack is unwound.
+    /// </summary>
     public void Note(Exception thrown)
     {
         if (!IsAssertion(thrown.GetType()))
@@ -67,7 +69,10 @@ internal sealed class FailedAssertions
 
     private static bool IsOfFramework(MethodBase method) => IsFramework(method.DeclaringType!.Namespace);
 
-    /// <summary>Whether a method of a framework is one that expects an exception. The name of an async one is in that of its type.</summary>
+    /// <summary>
+    /// Whether a method of a test framework expects an exception, as Assert.Throws does. The name of the declaring type is searched too,
+    /// because the state machine of an async method carries that method's name.
+    /// </summary>
     private static bool CatchesAll(MethodBase method) =>
         $"{method.DeclaringType!.Name}.{method.Name}" is var name
         && (name.Contains("Throw", StringComparison.Ordinal) || name.Contains("Record", StringComparison.Ordinal))

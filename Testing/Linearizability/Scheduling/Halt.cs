@@ -6,7 +6,7 @@ internal enum Halt
     /// <summary>No thread can run, and no timer can change that.</summary>
     Idle,
 
-    /// <summary>Threads have used all their steps without starting another activity.</summary>
+    /// <summary>The threads have used up their budget of steps without making progress, such as starting another call.</summary>
     Stalled,
 
     /// <summary>A thread waits in code that the scheduler does not control. The scheduler is of no further use.</summary>

@@ -6,7 +6,8 @@ namespace Wetware.Linearizability.Scheduling;
 
 /// <summary>
 /// Catches the tasks and continuations that one thread gives to the thread pool. The runtime puts them into the thread's local queue if it
-/// has one, so the thread gets a queue that the pool does not know, and cannot steal from. No other thread is affected.
+/// has one, so this class gives the thread a local queue that is not registered with the pool, and that no other thread can steal from. No
+/// other thread is affected.
 /// </summary>
 internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTask)
 {
@@ -15,7 +16,10 @@ internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTa
     /// <summary>The method by which the thread pool runs a task.</summary>
     public static string ExecuteName => Environment.Version.Major > 10 ? "ExecuteDirectly" : "ExecuteFromThreadPool";
 
-    /// <summary>Null if this runtime lacks one of the private names. Then such work escapes, which the scheduler reports.</summary>
+    /// <summary>
+    /// Installs the queue on the calling thread. Returns null if this .NET runtime does not have the private members that are needed. Such
+    /// work then runs on the real pool, which the scheduler reports.
+    /// </summary>
     [SuppressMessage("Usage", "CA1816", Justification = "The finalizer would unregister a queue that was never registered.")]
     public static PoolCapture? TryInstall()
     {

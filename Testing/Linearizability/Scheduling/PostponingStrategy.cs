@@ -5,11 +5,13 @@ namespace Wetware.Linearizability.Scheduling;
 /// orders the step with a later access of another thread, that thread arrives at its access meanwhile.
 /// </summary>
 /// <param name="switches">The schedule.</param>
-/// <param name="activity">The activity of the step.</param>
-/// <param name="step">Its number there.</param>
+/// <param name="activity">The id of the call or other activity in which the thread is stopped.</param>
+/// <param name="step">The number of the step within that activity.</param>
 internal sealed class PostponingStrategy(Switch[] switches, int activity, int step) : IStrategy
 {
-    /// <summary>The timers to which time may jump for the other access.</summary>
+    /// <summary>
+    /// The most times that virtual time may jump to a timer while the thread is held, so that the other access can happen.
+    /// </summary>
     private const int JumpsMax = 4;
 
     private readonly ReplayStrategy _replay = new(switches);

@@ -6,7 +6,8 @@ namespace Wetware.Linearizability.Scheduling;
 /// <summary>
 /// Draws the schedules of one program. Most stop a thread at one to three random steps, and hold it back while others can run, because most
 /// races need no more (Burckhardt and others, PCT, ASPLOS 2010). The rest are random walks. So that loops and libraries do not get most of
-/// the switches, a schedule may consider only the first visits of a site, only the user's own code, or only synchronization.
+/// the switches, a schedule may consider only the first visits of a site (a place in the code), only the user's own code, or only
+/// synchronization.
 /// </summary>
 internal sealed class RandomStrategy(ulong seed) : IStrategy
 {
@@ -16,7 +17,10 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private const int LongRunSteps = 2_000;
     private const int FreshVisitsMax = 2;
 
-    /// <summary>The jumps of a long stall. They reach a timer of a minute behind one that ticks each second.</summary>
+    /// <summary>
+    /// The number of time jumps in a schedule that simulates a long stall. That is enough to reach a timer of one minute while another
+    /// timer ticks each second.
+    /// </summary>
     private const int StallJumps = 128;
 
     private readonly Dictionary<long, int> _visits = [];

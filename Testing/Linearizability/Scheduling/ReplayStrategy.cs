@@ -1,6 +1,6 @@
 namespace Wetware.Linearizability.Scheduling;
 
-/// <summary>Makes the given switches where it can, and no others.</summary>
+/// <summary>Replays a recorded list of thread switches. It makes each of them where that is possible, and no others.</summary>
 internal sealed class ReplayStrategy(Switch[] switches) : IStrategy
 {
     private readonly ILookup<(int, int), int> _targets = switches.ToLookup(

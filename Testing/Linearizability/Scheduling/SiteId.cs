@@ -1,6 +1,9 @@
 namespace Wetware.Linearizability.Scheduling;
 
-/// <summary>A place in the code at which threads can switch; zero for none. No choice depends on its number, which varies by process.</summary>
+/// <summary>
+/// A place in the code at which threads can switch; zero for none. No scheduling decision may depend on its number, which differs between
+/// processes.
+/// </summary>
 internal readonly record struct SiteId(int Value)
 {
     public SiteId(int number, SiteTraits traits)

@@ -5,7 +5,9 @@ namespace Wetware.Linearizability.Scheduling;
 /// <summary>What rewritten code sees instead of the computer's clock, entropy and hash seed.</summary>
 /// <param name="start">The date at which its clock starts.</param>
 /// <param name="seed">Decides its random numbers.</param>
-/// <param name="hashSeed">Decides the hashes of strings. Tables must not outlive a change of it.</param>
+/// <param name="hashSeed">
+/// Decides the hashes of strings. A hash table that was filled under one seed must not be used under another.
+/// </param>
 internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
 {
     private Prng _random = new(seed);

@@ -5,8 +5,8 @@ using System.Text;
 namespace Wetware.Linearizability.Values;
 
 /// <summary>
-/// Hashes all that can be reached from a value, whatever its <c>Equals</c> looks at, to notice a change in place. Types of the base library
-/// count by their content, because they fill caches when they are read. Not safe for concurrent use.
+/// Hashes everything that is reachable from a value, ignoring its <c>Equals</c>, to detect that it was changed in place. Types of the base
+/// library are hashed by their content instead of their fields, because they fill caches when they are read. Not safe for concurrent use.
 /// </summary>
 internal sealed class Fingerprints
 {

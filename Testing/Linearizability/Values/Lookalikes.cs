@@ -20,7 +20,10 @@ internal static class Lookalikes
         return null;
     }
 
-    /// <summary>Keys that differ by mistake would have a state each, and a lost write would pass.</summary>
+    /// <summary>
+    /// Refuses keys that have the same content but are unequal. Each would get its own state in the model, so a lost write would pass the
+    /// check.
+    /// </summary>
     /// <exception cref="NotSupportedException">Two keys look alike.</exception>
     public static void RefuseKeys(IEnumerable<object?> keys)
     {

@@ -75,7 +75,10 @@ internal sealed class Shape
 
     public bool IsUnordered { get; }
 
-    /// <summary>The collection of which it is a read-only view, and whose order it has.</summary>
+    /// <summary>
+    /// If the type is a read-only view of another collection, the field that holds that collection, which determines the order of the
+    /// items.
+    /// </summary>
     public FieldInfo? Wrapped { get; }
 
     public bool HasOwnHash { get; }
@@ -105,7 +108,9 @@ internal sealed class Shape
 
     public static bool IsIn(Type type, string space) => $"{type.Namespace}.".StartsWith(space + ".", StringComparison.Ordinal);
 
-    /// <summary>The answer of the type itself, for <see cref="Equality.Own"/> and <see cref="Equality.Document"/>.</summary>
+    /// <summary>
+    /// Compares two values by the type's own notion of equality, for <see cref="Equality.Own"/> and <see cref="Equality.Document"/>.
+    /// </summary>
     public bool SaysEqual(object left, object right)
     {
         if (_markup is not null)
@@ -124,7 +129,7 @@ internal sealed class Shape
 
     public string TextOf(object document) => (_markup?.GetValue(document) ?? document).ToString() ?? "";
 
-    /// <summary>Whether it is an immutable array that was never created, and throws where an empty one works.</summary>
+    /// <summary>Whether the value is a default ImmutableArray, which throws where an empty one works.</summary>
     public bool IsDefault(object value) => _isDefault?.GetValue(value) is true;
 
     /// <summary>The values of its fields, or the items of an inline array.</summary>

@@ -147,7 +147,7 @@ internal static class Accesses
             ? callee.Parameters.Where(static one => one.ParameterType.Name is "Func`1" or "Func`2" or "Func`3")
             : [];
 
-    /// <summary>A type in the signature of a member, as its user sees it.</summary>
+    /// <summary>Resolves a type in the signature of a member, by substituting the generic arguments of the call.</summary>
     public static TypeReference Resolve(TypeReference type, TypeReference owner, MethodReference? method)
     {
         switch (type)
@@ -223,7 +223,7 @@ internal static class Accesses
         && (field.DeclaringType.GetElementType() as TypeDefinition)?.Fields.FirstOrDefault(own => own.Name == field.Name)
             is not { IsInitOnly: true, DeclaringType.IsValueType: false };
 
-    /// <param name="Action">See <see cref="Site"/>.</param>
+    /// <param name="Action">What the instruction does, as text for a trace; see <see cref="Site"/>.</param>
     /// <param name="IsWrite">Whether it certainly changes memory.</param>
     /// <param name="Value">The type of the value that a trace can show.</param>
     public sealed record Access(string Action, bool IsWrite, MetadataType Value)

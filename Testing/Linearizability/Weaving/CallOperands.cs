@@ -57,7 +57,7 @@ internal static class CallOperands
             return MemberNames.Serialized;
         }
 
-        // They read a whole tree.
+        // These members read a whole XML or JSON tree.
         if (type.Name is "XNode" or "XElement" or "XDocument" or "JsonNode" && callee.Name is "DeepEquals" or "Deserialize" or ".ctor")
         {
             return MemberNames.Serialized;
@@ -102,7 +102,10 @@ internal static class CallOperands
             && callee.ReturnType.Name.Contains("Enumerable", StringComparison.Ordinal)
         );
 
-    /// <summary>The frequent types that are safe. This only saves time: all others are judged when they are used.</summary>
+    /// <summary>
+    /// Whether a type is one of the frequent thread-safe types, which get no probe. This only saves time: all other types are judged at run
+    /// time.
+    /// </summary>
     private static bool IsNeverWatched(TypeReference type) =>
         type.Name is "String" or "Type" or "Exception" or "Action" or "IFormatProvider" or "Encoding"
         || type.Name.Split('`')[0] is "Func" or "Action" or "Predicate"

@@ -29,7 +29,9 @@ internal sealed class MemoryOperands(MethodReference callee, HookTable hooks)
         Memory,
     }
 
-    /// <summary>The operands that are used. See <see cref="CallOperands.Receiver"/>.</summary>
+    /// <summary>
+    /// The positions of the operands whose memory the call uses. <see cref="CallOperands.Receiver"/> stands for <c>this</c>.
+    /// </summary>
     public int[] Positions => field ??= [.. Enumerable.Range(CallOperands.Receiver, callee.Parameters.Count + 1).Where(IsUsed)];
 
     public bool IsWriting => Array.Exists(Positions, IsWritten);
@@ -38,7 +40,9 @@ internal sealed class MemoryOperands(MethodReference callee, HookTable hooks)
 
     public static bool IsArray(TypeReference type) => type.IsArray || type is { Namespace: "System", Name: nameof(Array) };
 
-    /// <summary>The probes. The stack ends with the receiver, if there is one.</summary>
+    /// <summary>
+    /// Emits the calls that report these operands to the race detector. The receiver, if there is one, must be on top of the stack.
+    /// </summary>
     /// <param name="arguments">The locals that hold the arguments.</param>
     /// <param name="addLocal">Adds a local of a type.</param>
     public IEnumerable<Instruction> Emit(VariableDefinition[] arguments, Func<TypeReference, VariableDefinition> addLocal)

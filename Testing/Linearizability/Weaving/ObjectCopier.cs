@@ -7,7 +7,10 @@ using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Weaving;
 
-/// <summary>Copies objects into or out of a <see cref="Sandbox"/>: calls, outputs, and delegates with what they capture.</summary>
+/// <summary>
+/// Copies objects into or out of a <see cref="Sandbox"/>, whose rewritten types differ from the originals: calls, outputs, and delegates
+/// with what they capture.
+/// </summary>
 internal sealed class ObjectCopier(TypeMap types, Twins twins)
 {
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
