@@ -4,10 +4,12 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Extensions;
 
-/// <summary>Ends the calls of an adapter long before its client would. Safe for concurrent use.</summary>
+/// <summary>
+/// Gives the calls of an adapter, such as the cache, a timeout that is much shorter than the client's own. Safe for concurrent use.
+/// </summary>
 /// <param name="keys">The keys of the adapter.</param>
 /// <param name="timeout">The time for a call.</param>
-/// <param name="option">The option that sets it.</param>
+/// <param name="option">The name of the option that sets the timeout, for error messages.</param>
 internal sealed class AdapterTimeout(KeyClient keys, TimeSpan timeout, string option)
 {
     private readonly TimeSpan _timeout =

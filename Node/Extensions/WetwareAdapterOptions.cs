@@ -1,8 +1,8 @@
 namespace Wetware.Extensions;
 
 /// <summary>
-/// How long the cache and the key ring wait for the cluster, each up to an hour. Set them with <c>services.Configure</c>. A call also
-/// ends with the retry timeout of its client.
+/// How long the cache and the Data Protection key ring wait for the cluster, each up to an hour. Set them with <c>services.Configure</c>. A
+/// call also ends with the retry timeout of its client.
 /// </summary>
 public sealed class WetwareAdapterOptions
 {

@@ -144,7 +144,10 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         return entry;
     }
 
-    /// <summary>A key that is too long is replaced by '#' and its hash. So is one that starts with '#', so that none collide.</summary>
+    /// <summary>
+    /// Returns the cluster's key for a cache key. A cache key that is too long is replaced by '#' and its hash. So is a cache key that
+    /// starts with '#', so that none collide.
+    /// </summary>
     private string KeyOf(string key)
     {
         ArgumentNullException.ThrowIfNull(key);

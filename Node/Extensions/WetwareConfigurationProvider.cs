@@ -6,12 +6,13 @@ using Wetware.Core.Threading;
 namespace Wetware.Extensions;
 
 /// <summary>
-/// Lists the keys again after each change, so that the keys of a transaction change together, and a burst of changes causes few reloads.
-/// A value leaves at its deadline by the clock of this host, because the cluster may not answer then, or keep it for a grace period.
+/// Lists the keys again after each change, so that the keys of a transaction change together, and a burst of changes causes few reloads. A
+/// value with a time to live is dropped at its deadline by this host's clock, because the cluster may be unreachable then, or may keep the
+/// key for a grace period.
 /// </summary>
 internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfigurationSource source) : ConfigurationProvider, IDisposable
 {
-    /// <summary>The longest time between two looks at the deadlines. The clock can be set meanwhile.</summary>
+    /// <summary>The longest time between two checks of the deadlines, because the system clock can be changed meanwhile.</summary>
     private static readonly TimeSpan s_lookInterval = TimeSpan.FromSeconds(1);
 
     private readonly AdapterTimeout _timeout = new(keys, source.Timeout, "WetwareConfigurationSource.Timeout");
@@ -57,7 +58,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
 
     public void Dispose() => Replace(null);
 
-    /// <summary>Returns whether there was a watch.</summary>
+    /// <summary>Cancels the current watch, and stores the token source of the next one. Returns whether there was a watch.</summary>
     private bool Replace(CancellationTokenSource? stop)
     {
         lock (_gate)
@@ -194,7 +195,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
         return true;
     }
 
-    /// <summary>Called under the lock.</summary>
+    /// <summary>Sets the timer for the next deadline. Called under the lock.</summary>
     private void Schedule()
     {
         if (_stop is not null && _nextDeadline - Time.GetUtcNow() is { } left)

@@ -10,8 +10,8 @@ using Wetware.Client;
 namespace Wetware.Extensions;
 
 /// <summary>
-/// Puts standard services of .NET on replicated keys. Those for a container use its <see cref="KeyClient"/> if it has one, and otherwise
-/// the keys of its <see cref="WetwareSession"/>.
+/// Implements standard .NET services on replicated keys. The services for dependency injection use the registered <see cref="KeyClient"/>
+/// if there is one, and otherwise the keys of the <see cref="WetwareSession"/>.
 /// </summary>
 public static class WetwareExtensions
 {
@@ -19,8 +19,9 @@ public static class WetwareExtensions
     private const int PrefixBytesMax = 512;
 
     /// <summary>
-    /// Adds an <see cref="IDistributedCache"/>, which HybridCache and ASP.NET Core sessions use. Entries are durable, and leave only when
-    /// they expire or are removed. One has at most 262,128 bytes. A read of an entry with a sliding expiration is also a write.
+    /// Adds an <see cref="IDistributedCache"/>, which HybridCache and ASP.NET Core sessions use. Entries are durable, and are never
+    /// evicted: they stay until they expire or are removed. An entry has at most 262,128 bytes. A read of an entry with a sliding
+    /// expiration is also a write.
     /// </summary>
     /// <param name="services">The host's services, with a node or a client.</param>
     /// <param name="prefix">The start of the keys, which nothing else may use: 1 to 512 bytes.</param>

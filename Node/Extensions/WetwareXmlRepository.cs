@@ -45,7 +45,7 @@ internal sealed class WetwareXmlRepository(KeyClient keys, string prefix, Adapte
         }
     }
 
-    /// <exception cref="WetwareException">It is not XML. To skip it could bring a revoked key back.</exception>
+    /// <exception cref="WetwareException">The value is not XML. Skipping it could make a revoked key valid again.</exception>
     private static XElement Parse(KeyEntry entry)
     {
         try
@@ -60,7 +60,10 @@ internal sealed class WetwareXmlRepository(KeyClient keys, string prefix, Adapte
         }
     }
 
-    /// <summary>On the thread pool, because LINQ would continue on the context of the blocked caller.</summary>
+    /// <summary>
+    /// Lists the stored elements. This runs on the thread pool, because async LINQ would otherwise continue on the synchronization context
+    /// of the blocked caller.
+    /// </summary>
     private List<KeyEntry> List() =>
         timeout
             .ReadAsync(stop => Task.Run(() => keys.ListAsync(prefix, stop).ToListAsync(stop).AsTask(), stop), CancellationToken.None)

@@ -22,8 +22,8 @@ namespace Wetware.Host;
 /// Works on the data folder of a stopped node. The old log is kept next to the new one.
 /// </summary>
 /// <remarks>
-/// The node becomes a new member with a new history. Messages to its old member number are ignored, and old members that return
-/// are not admitted with their data.
+/// The node becomes a new member with a new history. Messages to its old member number are ignored. Old members that return with their old
+/// data are not admitted.
 /// </remarks>
 public sealed class ClusterRecovery : IDisposable
 {
@@ -48,7 +48,7 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The peer that owns the folder.</summary>
     public PeerId Peer { get; }
 
-    /// <summary>The voters, as far as the folder contains them.</summary>
+    /// <summary>The voters, according to the folder's log.</summary>
     public IReadOnlyList<NodeId> Voters { get; private set; } = [];
 
     /// <summary>The index of the new cluster's last entry.</summary>
@@ -66,16 +66,20 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The number of groups, with the first one.</summary>
     public int Groups => _groups.Count;
 
-    /// <summary>The placement groups of which there is no sound replica. They will be empty.</summary>
+    /// <summary>The placement groups (shards) of which there is no intact replica. They will be empty.</summary>
     public IReadOnlyList<GroupId> Missing => _groups.Missing;
 
-    /// <summary>The queues with damaged messages, and their numbers. The new cluster will not have these messages.</summary>
+    /// <summary>
+    /// The queues with damaged messages, and the number of such messages in each. The new cluster will not have these messages.
+    /// </summary>
     public IEnumerable<KeyValuePair<string, ulong>> LostMessages => _groups.LostMessages;
 
     /// <summary>The keys whose values are damaged. The new cluster will not have these keys.</summary>
     public IEnumerable<(GroupId Group, string Key)> LostKeys => _groups.LostKeys;
 
-    /// <summary>The damaged entries that take effect without their messages and values, although the rest may be damaged too.</summary>
+    /// <summary>
+    /// The damaged log entries that are applied without their messages and values, although the rest of each entry may be damaged too.
+    /// </summary>
     public IEnumerable<(GroupId Group, LogIndex Index)> DoubtfulEntries => _groups.Unproven;
 
     /// <summary>Reads a data folder completely. Changes nothing.</summary>
@@ -106,7 +110,9 @@ public sealed class ClusterRecovery : IDisposable
         }
     }
 
-    /// <summary>Takes the groups from another remaining node that this one lacks, or of which it has less.</summary>
+    /// <summary>
+    /// Adds the data of another surviving node. Each group is taken from that node if this one has no replica of it, or an older one.
+    /// </summary>
     /// <param name="dataFolder">The data folder of that node, or a copy of it, with its key.</param>
     /// <exception cref="StorageException">It cannot be read, or is from another cluster.</exception>
     public void Include(string dataFolder)
@@ -150,7 +156,7 @@ public sealed class ClusterRecovery : IDisposable
 
     /// <summary>Writes the new log and replaces the old one.</summary>
     /// <exception cref="StorageException">The disk is full or has failed. The old log is unchanged.</exception>
-    /// <exception cref="WetwareException">The latest folder is that of a removed member. Nothing has changed.</exception>
+    /// <exception cref="WetwareException">The most up-to-date folder belongs to a removed member. Nothing has changed.</exception>
     public void Run() => Run(force: false);
 
     /// <inheritdoc cref="Run()"/>

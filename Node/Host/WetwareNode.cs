@@ -4,8 +4,8 @@ using Wetware.Host.Startup;
 namespace Wetware.Host;
 
 /// <summary>
-/// A peer of a Wetware cluster with all modules: programs, crawling and the ephemeral services. Start it, use its
-/// <see cref="WetwareRuntime.Session"/>, stop it. Safe for concurrent use.
+/// A peer of a Wetware cluster with all modules: programs, crawling and the in-memory services such as topics and channels. Start it, use
+/// its <see cref="WetwareRuntime.Session"/>, stop it. Safe for concurrent use.
 /// </summary>
 public sealed class WetwareNode : WetwareRuntime
 {

@@ -10,8 +10,8 @@ using Wetware.Rpc.Transport;
 namespace Wetware.Legacy;
 
 /// <summary>
-/// The parameter <c>cancellationToken</c> was <c>cancellation</c>. These are the methods whose callers name it,
-/// because it follows another optional parameter.
+/// Overloads for source code that passes the token by its former name <c>cancellation</c>, instead of <c>cancellationToken</c>. They cover
+/// the methods whose callers name the token, because it follows another optional parameter.
 /// </summary>
 public static class CancellationExtensions
 {

@@ -1,4 +1,5 @@
-// A using directive compiles only if its namespace has a type. Wetware.Legacy.targets imports the types that were in these.
+// A using directive compiles only if its namespace has a type, so each former namespace keeps a placeholder. Wetware.Legacy.targets imports
+// the types that were in these namespaces.
 
 namespace Wetware.Core.Capnp
 {

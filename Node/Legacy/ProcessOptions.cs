@@ -1,6 +1,8 @@
 namespace Wetware.Host;
 
-/// <summary>Serves the qualified name <c>Wetware.Host.ProcessOptions.Default</c>. The simple name is an alias of the real type.</summary>
+/// <summary>
+/// Keeps the qualified name <c>Wetware.Host.ProcessOptions.Default</c> compiling. The simple name is an alias of the real type.
+/// </summary>
 public static class ProcessOptions
 {
     /// <inheritdoc cref="Services.Processes.ProcessOptions.Default"/>

@@ -117,7 +117,7 @@ internal static class ApiDocumentGenerator
         return Task.CompletedTask;
     }
 
-    /// <summary>The generator knows nothing about the values that have converters.</summary>
+    /// <summary>Describes the types that have custom JSON converters, about which the generator knows nothing.</summary>
     private static Task DescribeAsync(OpenApiSchema schema, OpenApiSchemaTransformerContext context, CancellationToken stop)
     {
         var type = Nullable.GetUnderlyingType(context.JsonTypeInfo.Type) ?? context.JsonTypeInfo.Type;

@@ -10,7 +10,9 @@ internal readonly record struct HashRange(uint Begin, uint End)
 {
     public bool Contains(uint hash) => Begin < End ? hash > Begin && hash <= End : hash > Begin || hash <= End;
 
-    /// <summary>At most 17 different prefixes, of which one starts the eight hex digits of each hash in the range.</summary>
+    /// <summary>
+    /// Returns at most 17 key prefixes that cover the range: the eight hex digits of each hash in the range start with one of them.
+    /// </summary>
     public IEnumerable<string> Prefixes()
     {
         var last = Begin < End ? End : End + (1L << 32);

@@ -56,11 +56,13 @@ internal sealed class KeyStore
     public Task<ulong> TryPutAsync(string key, ReadOnlyMemory<byte> value, ulong? expected, CancellationToken stop) =>
         RunAsync(key, token => Keys.PutAsync(key, value, new PutOptions { ExpectedRevision = expected }, token), stop);
 
-    /// <summary>Commits changes if a key has a revision, and returns whether all conditions held.</summary>
+    /// <summary>Commits changes if a key has the expected revision, and returns whether all conditions held.</summary>
     public async Task<bool> TryCommitAsync(string key, ulong expected, Action<QueueTransaction> change, CancellationToken stop) =>
         await TryReviseAsync(key, expected, change, stop).ConfigureAwait(false) is not null;
 
-    /// <summary>The same, with the new revision, or null if a condition did not hold.</summary>
+    /// <summary>
+    /// Commits changes if a key has the expected revision. Returns the new revision, or null if a condition did not hold.
+    /// </summary>
     public Task<ulong?> TryReviseAsync(string key, ulong expected, Action<QueueTransaction> change, CancellationToken stop) =>
         RunAsync<ulong?>(
             key,
@@ -84,11 +86,17 @@ internal sealed class KeyStore
         }
     }
 
-    /// <summary>It has no inner exception, because the caller of a grain need not have Wetware's types.</summary>
+    /// <summary>
+    /// Converts a failure to an Orleans exception. The result has no inner exception, because the caller of a grain need not have Wetware's
+    /// types.
+    /// </summary>
     private static OrleansException Explain(string key, WetwareException failure) =>
         new($"Wetware key '{key}': {failure.Message} ({failure.Reason})");
 
-    /// <summary>A conflict gives the default value. No failure has an inner exception, which could be one of Wetware.</summary>
+    /// <summary>
+    /// Runs a call with the timeout. After a conflict, it returns the default value. Its exceptions have no inner exception, which could be
+    /// of a Wetware type that Orleans cannot serialize.
+    /// </summary>
     [SuppressMessage("Design", "MA0054", Justification = "Orleans cannot serialize an inner exception of Wetware.")]
     private async Task<T> RunAsync<T>(string key, Func<CancellationToken, Task<T>> call, CancellationToken stop)
     {

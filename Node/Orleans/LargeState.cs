@@ -14,18 +14,21 @@ internal static class LargeState
     /// <summary>Bytes of a serialized state, which each write and read holds in memory.</summary>
     public const int BytesMax = 64 << 20;
 
-    /// <summary>All parts are written in one transaction.</summary>
+    /// <summary>The most parts of a state. They must all fit into one transaction.</summary>
     public const int PartsMax = 16;
 
     private const int HeadBytes = 24;
     private const int Quality = 2;
     private const int Window = 22;
 
-    /// <summary>No text starts like this, and other serializers only by a chance of 2^-128.</summary>
+    /// <summary>
+    /// The marker at the start of a large state. No text starts like this, and the output of another serializer does so only with a chance
+    /// of 2^-128.
+    /// </summary>
     private static ReadOnlySpan<byte> Mark =>
         [0xff, 0x57, 0x57, 0x4c, 0x9d, 0x31, 0xc6, 0x0b, 0x72, 0xe8, 0x5a, 0x14, 0xaf, 0x83, 0x3e, 0x01];
 
-    /// <summary>The values for a state of any size; null if it is too large.</summary>
+    /// <summary>Splits a state into the values to store; null if it is too large.</summary>
     public static ReadOnlyMemory<byte>[]? Split(ReadOnlyMemory<byte> state)
     {
         if (state.Length <= QueueLimits.ValueBytesMax && !state.Span.StartsWith(Mark))
@@ -63,7 +66,7 @@ internal static class LargeState
     public static int CountFurther(ReadOnlySpan<byte> first) =>
         IsLarge(first) ? Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(first[(Mark.Length + sizeof(int))..]), 0, PartsMax - 1) : 0;
 
-    /// <summary>The state in the values of <see cref="Split"/>; null if they are damaged.</summary>
+    /// <summary>Reassembles a state from the values of <see cref="Split"/>; null if they are damaged.</summary>
     public static ReadOnlyMemory<byte>? Join(IReadOnlyList<ReadOnlyMemory<byte>> parts)
     {
         if (!IsLarge(parts[0].Span))

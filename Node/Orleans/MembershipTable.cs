@@ -5,8 +5,8 @@ using Wetware.Client;
 namespace Wetware.Orleans;
 
 /// <summary>
-/// A key for the table's version, and two for each silo: its row, which changes in one transaction with the version, and its heartbeat,
-/// which changes neither.
+/// The Orleans membership table. It has one key for the table's version, and two for each silo. The silo's row changes in one transaction
+/// with the version. The silo's heartbeat is a separate key, whose updates change neither the row nor the version.
 /// </summary>
 internal sealed class MembershipTable(KeyStore store, IOptions<ClusterOptions> options) : IMembershipTable
 {
@@ -14,7 +14,7 @@ internal sealed class MembershipTable(KeyStore store, IOptions<ClusterOptions> o
 
     private string Table => TableOf(options.Value.ClusterId);
 
-    /// <summary>It sorts before the other keys, so a listing reads it first.</summary>
+    /// <summary>The key of the table's version. It sorts before the other keys, so a listing reads it first.</summary>
     private string VersionKey => Table + "_version";
 
     private string Rows => Table + "silo/";
@@ -63,7 +63,10 @@ internal sealed class MembershipTable(KeyStore store, IOptions<ClusterOptions> o
             ? TryWriteAsync(entry, revision, tableVersion, cancellationToken)
             : Task.FromResult(false);
 
-    /// <remarks>A silo whose row is gone leaves no heartbeat behind. If its row has just changed, its next heartbeat counts.</remarks>
+    /// <remarks>
+    /// The heartbeat is written only if the silo's row still exists unchanged, so a removed silo leaves no heartbeat behind. If the row has
+    /// just changed, this heartbeat is skipped.
+    /// </remarks>
     public async Task UpdateIAmAliveAsync(MembershipEntry entry, CancellationToken cancellationToken = default)
     {
         if (await store.GetAsync(Rows + NameOf(entry), cancellationToken).ConfigureAwait(false) is { } row)

@@ -16,7 +16,9 @@ namespace Wetware.Orleans;
 /// <summary>Adds the providers whose sections of the configuration have the ProviderType "Wetware".</summary>
 internal static class ProviderBuilders
 {
-    /// <summary>Orleans reads the first, and .NET Aspire adds the second.</summary>
+    /// <summary>
+    /// Settings in a provider's section that are not Wetware's: Orleans reads the first, and .NET Aspire adds the second.
+    /// </summary>
     private static readonly string[] s_foreignKeys = ["ProviderType", "ServiceKey"];
 
     private static readonly string[] s_keys =

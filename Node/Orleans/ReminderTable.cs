@@ -2,7 +2,9 @@ using Wetware.Client;
 
 namespace Wetware.Orleans;
 
-/// <summary>One key for each reminder. It starts with the grain's hash, so a silo lists little more than its part of the ring.</summary>
+/// <summary>
+/// One key for each reminder. The key starts with the grain's hash, so a silo lists little more than its part of the ring.
+/// </summary>
 internal sealed class ReminderTable(KeyStore store) : IReminderTable
 {
     private string Table => store.Root + "reminders/";

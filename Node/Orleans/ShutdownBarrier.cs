@@ -5,8 +5,9 @@ using Orleans.Configuration;
 namespace Wetware.Orleans;
 
 /// <summary>
-/// A silo that has left waits for those that are still leaving. They need a quorum to say so, and its embedded node stops after it. Each
-/// has a key while it leaves, because silos that stop together can take seconds to change the membership table.
+/// Makes a silo that has left the Orleans cluster wait for the silos that are still leaving. They need a Wetware quorum to record their
+/// departure, and this silo's embedded node stops after the silo. Each silo has a key while it leaves, because silos that stop together can
+/// take seconds to change the membership table.
 /// </summary>
 /// <remarks>
 /// Orleans retries each change of its status for <see cref="ClusterMembershipOptions.MaxJoinAttemptTime"/>, whatever the exception and

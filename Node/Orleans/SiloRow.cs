@@ -15,7 +15,10 @@ internal sealed record SiloRow(
     SiloRow.Vote[] Votes
 )
 {
-    /// <summary>The incarnation of the Wetware cluster in which it was written; 0 if that is not known, as in release 0.4.0.</summary>
+    /// <summary>
+    /// The incarnation of the Wetware cluster (an id that a restore or recovery changes) in which the row was written; 0 if that is not
+    /// known, as in release 0.4.0.
+    /// </summary>
     public ulong Incarnation { get; init; }
 
     public static SiloRow Of(MembershipEntry entry) =>
@@ -34,8 +37,8 @@ internal sealed record SiloRow(
         );
 
     /// <summary>
-    /// The row as a cluster with this lineage sees it. A row restored from a backup counts as dead: it names a silo of the original
-    /// cluster, which may still run.
+    /// The row as a cluster with this lineage (its id, and the ids from which it was recovered) sees it. A row restored from a backup
+    /// counts as dead: it names a silo of the original cluster, which may still run.
     /// </summary>
     public SiloRow SeenFrom(IReadOnlyList<ulong> lineage) =>
         Incarnation == 0 || lineage.Count == 0 || lineage.Contains(Incarnation) ? this : this with { Status = SiloStatus.Dead };
@@ -56,6 +59,6 @@ internal sealed record SiloRow(
             SuspectTimes = [.. Votes.Select(static vote => Tuple.Create(SiloAddress.FromParsableString(vote.Voter), vote.Time))],
         };
 
-    /// <summary>Another silo suspects this one.</summary>
+    /// <summary>A vote of another silo that suspects this one of being dead.</summary>
     internal sealed record Vote(string Voter, DateTime Time);
 }

@@ -8,7 +8,7 @@ public sealed class WetwareOrleansOptions
     /// <summary>The start of all keys, which nothing else may use: 1 to 128 bytes. The default is "orleans/".</summary>
     public string Prefix { get; set; } = "orleans/";
 
-    /// <summary>The placement group of the keys. The default is the first.</summary>
+    /// <summary>The placement group (shard) of the keys. The default is group 1.</summary>
     public GroupId Group { get; set; }
 
     /// <summary>The timeout of an operation, at most an hour. The default of 15 s is half the response timeout of Orleans.</summary>

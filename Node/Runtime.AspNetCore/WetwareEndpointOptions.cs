@@ -16,8 +16,9 @@ public sealed record WetwareEndpointOptions
     public bool Probes { get; init; }
 
     /// <summary>
-    /// Whether to serve requests without a token, from every address. In an open cluster, they have all rights in the dashboard, and those
-    /// of any client in the API. In a closed cluster, they see only the status of nodes and groups.
+    /// Whether to serve requests without a token, from every address. In an open cluster (one that admits everyone), such requests have all
+    /// rights in the dashboard, and the rights of an ordinary client in the API. In a closed cluster, they see only the status of nodes and
+    /// groups.
     /// </summary>
     public bool AllowAnonymous { get; init; }
 

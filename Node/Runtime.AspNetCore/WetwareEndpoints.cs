@@ -16,7 +16,10 @@ public static class WetwareEndpoints
 {
     private const string Category = "Wetware";
 
-    /// <summary>Only the dashboard's own files run, no text can become markup, and no other page can frame it.</summary>
+    /// <summary>
+    /// The content security policy: only the dashboard's own files run, no text can become markup, and no other page can frame the
+    /// dashboard.
+    /// </summary>
     private const string ContentPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
         + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
@@ -85,7 +88,10 @@ public static class WetwareEndpoints
         return (all, dashboard);
     }
 
-    /// <summary>An application may have started a node of Wetware.Host itself, and registered it only by that type.</summary>
+    /// <summary>
+    /// Finds the node among the services. An application may have started a node of Wetware.Host itself, and registered it only by that
+    /// type.
+    /// </summary>
     private static WetwareRuntime? FindNode(IServiceProvider services) =>
         services.GetService<WetwareRuntime>()
         ?? (Type.GetType("Wetware.Host.WetwareNode, Wetware.Host") is { } full ? (WetwareRuntime?)services.GetService(full) : null);

@@ -4,8 +4,8 @@ using Wolverine;
 namespace Wetware.Wolverine;
 
 /// <summary>
-/// The envelope of a leased message. The first of Wolverine's calls ends the lease, and the handler of the client's consumer waits for
-/// that. Safe for concurrent use.
+/// The Wolverine envelope of a leased message. The first call by Wolverine that completes, defers or moves the envelope decides how the
+/// lease ends. The consumer's handler waits for that call. Safe for concurrent use.
 /// </summary>
 internal sealed class Delivery : Envelope
 {
@@ -26,14 +26,20 @@ internal sealed class Delivery : Envelope
     {
         Leased,
 
-        /// <summary>The consumer acks it when its handler returns. So the next message does not wait for the ack.</summary>
+        /// <summary>
+        /// Wolverine has completed the envelope. The consumer acks the message when its handler returns, so the next message does not wait
+        /// for the ack.
+        /// </summary>
         Completed,
 
         /// <summary>A call has taken the lease, to end it in another way.</summary>
         Taken,
     }
 
-    /// <summary>Fails if the lease could not be ended. The consumer then nacks it with backoff.</summary>
+    /// <summary>
+    /// Completes when it is decided how the lease ends. Fails if the lease could not be ended; the consumer then nacks the message with
+    /// backoff.
+    /// </summary>
     internal Task Settled => _settled.Task;
 
     /// <summary>Whether no handler has run since the delivery.</summary>

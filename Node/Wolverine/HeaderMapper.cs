@@ -21,7 +21,10 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
         MapPropertyToHeader(static envelope => envelope.DeduplicationId!, EnvelopeConstants.DeduplicationIdKey);
     }
 
-    /// <remarks>The cluster delays no message of a group. So a scheduled one waits outside its group, and joins it when it is due.</remarks>
+    /// <remarks>
+    /// The cluster cannot delay a message of a message group. So a scheduled message waits outside its group, and joins the group when it
+    /// is due.
+    /// </remarks>
     public OutgoingMessage Write(Envelope envelope)
     {
         var payload = envelope.Data;
@@ -39,7 +42,7 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
         );
     }
 
-    /// <summary>A dead letter waits neither for a time nor for other messages.</summary>
+    /// <summary>Converts an envelope to a dead letter, which has neither a scheduled time nor a message group.</summary>
     public OutgoingMessage WriteDeadLetter(Envelope envelope)
     {
         var message = Write(envelope);

@@ -6,7 +6,10 @@ namespace Wetware.Wolverine;
 /// <summary>A message in the terms of the cluster, for any queue.</summary>
 internal readonly record struct OutgoingMessage(ReadOnlyMemory<byte> Payload, PublishOptions Options)
 {
-    /// <summary>Whether it must pass deduplication although its id is known: a retry, a dead letter, or a scheduled message that is due.</summary>
+    /// <summary>
+    /// Whether the message must not be dropped as a duplicate, although its id was seen before: a retry, a dead letter, or a scheduled
+    /// message that is due.
+    /// </summary>
     public bool IsRepeat { get; init; }
 
     /// <summary>The partition for the message, and its options there. A queue with deduplication needs a key, and others refuse one.</summary>

@@ -25,7 +25,7 @@ internal class QueueEndpoint : WetwareEndpoint
     public override DeadLetterStorageMode DeadLetterStorage =>
         DeadLetters is null ? DeadLetterStorageMode.Durable : DeadLetterStorageMode.Native;
 
-    /// <summary>Null leaves dead letters to Wolverine's store.</summary>
+    /// <summary>The dead-letter queue; null leaves dead letters to Wolverine's message store.</summary>
     internal QueueEndpoint? DeadLetters { get; set; }
 
     /// <summary>The topics that it subscribes to.</summary>
@@ -86,7 +86,7 @@ internal class QueueEndpoint : WetwareEndpoint
         }
     }
 
-    /// <summary>Acks a message and publishes one here, atomically.</summary>
+    /// <summary>Acks a message and publishes another one to this queue, atomically.</summary>
     public ValueTask ReplaceAsync(Lease lease, OutgoingMessage message) =>
         UseAsync(message, async (message, queue) =>
             await message.AddTo(Transport.Session.Queues.Transaction().Ack(lease), queue).CommitAsync().ConfigureAwait(false)
@@ -121,7 +121,10 @@ internal class QueueEndpoint : WetwareEndpoint
         return await Transport.Session.Queues.FindPartitionedAsync(Name, stop).ConfigureAwait(false);
     }
 
-    /// <summary>If the queue was deleted since it was opened, the write had no effect, and goes to a new queue of that name.</summary>
+    /// <summary>
+    /// Runs a write on the queue. If the queue was deleted since it was opened, the write had no effect, and is repeated on a new queue of
+    /// that name.
+    /// </summary>
     private async ValueTask UseAsync(OutgoingMessage message, Func<OutgoingMessage, PartitionedQueue, ValueTask> write)
     {
         if (_opened is { } opened)
@@ -137,7 +140,7 @@ internal class QueueEndpoint : WetwareEndpoint
             }
         }
 
-        // Only its own process creates a reply queue.
+        // A reply queue is never created here: only the process that owns it creates it.
         var queue = IsForReplies
             ? await Transport.Session.Queues.FindPartitionedAsync(Name).ConfigureAwait(false)
             : await FindAsync(CancellationToken.None).ConfigureAwait(false)

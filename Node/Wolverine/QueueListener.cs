@@ -27,7 +27,9 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
     public bool NativeDeadLetterQueueEnabled => endpoint.DeadLetters is not null;
 
-    /// <summary>An inbox would refuse a second message with the same id, so it schedules its own retries.</summary>
+    /// <summary>
+    /// False in durable mode: Wolverine's inbox would refuse a second message with the same id, so the inbox schedules its own retries.
+    /// </summary>
     public bool NativeSchedulingEnabled => endpoint.Mode != EndpointMode.Durable;
 
     public ReceiveLoopStatus ReceiveLoopStatus { get; private set; } = ReceiveLoopStatus.NotStarted;
@@ -120,7 +122,7 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
                 var queue = await endpoint.PrepareAsync(stop).ConfigureAwait(false);
                 maintenance ??= endpoint.MaintainAsync(_disposed.Token);
 
-                // Read once to check the right to consume. Otherwise, a listener that lacks it would fail only after the host's start.
+                // Read once to check the right to consume. Otherwise, a listener without that right would fail only after the host's start.
                 await queue.Partitions[0].ScanAsync(cancellationToken: stop).AnyAsync(stop).ConfigureAwait(false);
                 ReceiveLoopStatus = ReceiveLoopStatus.Running;
                 _prepared.TrySetResult();
@@ -194,8 +196,8 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
     /// <summary>Delivers the message again, at once or at a time.</summary>
     /// <remarks>
-    /// A copy carries Wolverine's count of attempts, and a nack does not. But only a nack keeps a message at the head of its group.
-    /// A message from outside Wolverine may have a group that its headers do not show.
+    /// Publishing a copy preserves Wolverine's count of attempts, and a nack does not. But only a nack keeps a message at the head of its
+    /// message group. A message from outside Wolverine may have a group that its headers do not show.
     /// </remarks>
     private Task RedeliverAsync(Envelope envelope, DateTimeOffset? time)
     {

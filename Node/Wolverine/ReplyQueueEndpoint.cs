@@ -58,7 +58,10 @@ internal sealed class ReplyQueueEndpoint : QueueEndpoint
             stop
         );
 
-    /// <summary>A process puts its key before it creates its queue. So a listed queue whose key is missing afterwards is abandoned.</summary>
+    /// <summary>
+    /// Deletes the reply queues of dead processes. A process puts its key before it creates its queue. So a listed queue whose key is
+    /// missing afterwards is abandoned.
+    /// </summary>
     private async Task DeleteAbandonedAsync(CancellationToken stop)
     {
         foreach (var queue in await Transport.Session.Queues.ListAsync(stop).ConfigureAwait(false))

@@ -8,8 +8,8 @@ using Wolverine.Transports;
 namespace Wetware.Wolverine;
 
 /// <summary>
-/// A key that lists the subscribed queues, one on a line. A publish is one transaction that expects the cached revision of that key. So
-/// it reaches exactly the queues that have subscribed by then, without a read.
+/// A topic, stored as a key that lists the subscribed queues, one on each line. A publish is one transaction that expects the cached
+/// revision of that key. So it reaches exactly the queues that have subscribed by then, without a read.
 /// </summary>
 internal sealed class TopicEndpoint(WetwareTransport transport, string name)
     : WetwareEndpoint(transport, Kind, name, EndpointRole.Application)
@@ -113,7 +113,10 @@ internal sealed class TopicEndpoint(WetwareTransport transport, string name)
 
     private sealed record Subscribers(ulong Revision, PartitionedQueue[] Queues)
     {
-        /// <summary>A queue that is created again has another id.</summary>
+        /// <summary>
+        /// Whether the revision and the queues are the same. Ids are compared, because a queue that is created again has the same name but
+        /// another id.
+        /// </summary>
         public bool IsSameAs(Subscribers other) =>
             Revision == other.Revision
             && Queues

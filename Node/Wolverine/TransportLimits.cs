@@ -12,7 +12,7 @@ internal static class TransportLimits
     /// <summary>The cluster's limit of a queue's name. Topics have the same one.</summary>
     public const int NameBytesMax = 255;
 
-    /// <summary>The cluster's range of a lease.</summary>
+    /// <summary>The range of visibility timeouts that a consumer accepts.</summary>
     public static readonly TimeSpan VisibilityMin = TimeSpan.FromMilliseconds(100);
 
     /// <inheritdoc cref="VisibilityMin"/>

@@ -20,7 +20,9 @@ public sealed class WetwareListenerConfiguration : ListenerConfiguration<Wetware
         return this;
     }
 
-    /// <summary>Moves the messages that Wolverine gives up on to this queue, in place of <c>wolverine-dead-letter-queue</c>.</summary>
+    /// <summary>
+    /// Moves the messages that Wolverine has given up on to the named queue, instead of <c>wolverine-dead-letter-queue</c>.
+    /// </summary>
     public WetwareListenerConfiguration DeadLetterQueueing(string queueName)
     {
         if (queueName == _queue.Name)

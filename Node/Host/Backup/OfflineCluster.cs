@@ -19,8 +19,9 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Backup;
 
 /// <summary>
-/// The offline states of all groups, from which one node continues a cluster. The states may be from different times, so the queue
-/// directory, the outboxes and their cursors are first made consistent.
+/// The offline states of all groups, from which one node continues a cluster after a restore or recovery. The states may be from different
+/// times, so three things are first made consistent: the directory of queues, the outboxes (queues of messages for another Raft group), and
+/// the cursors that record how far each outbox was delivered.
 /// </summary>
 internal sealed class OfflineCluster : IDisposable
 {
@@ -42,7 +43,7 @@ internal sealed class OfflineCluster : IDisposable
 
     public OfflineGroup First => _groups[GroupInfo.First];
 
-    /// <summary>The groups in the directory whose state is not here.</summary>
+    /// <summary>The groups that the directory lists, but whose state was not loaded.</summary>
     public IReadOnlyList<GroupId> Missing => [.. Places.Select(static place => place.Id).Except(_groups.Keys).Order()];
 
     private IEnumerable<GroupPlace> Places =>
@@ -119,7 +120,10 @@ internal sealed class OfflineCluster : IDisposable
     private static void Change(OfflineGroup group, QueueOperation operation) =>
         QueueFailures.ThrowUnlessOk(group.Execute(QueueCommand.Transact(operation)), "the directory");
 
-    /// <summary>Completes the move of each queue that its new group has opened, and undoes the others.</summary>
+    /// <summary>
+    /// Resolves the splits that were in progress. Completes the move of each queue that its new group has put in service, and undoes the
+    /// other moves.
+    /// </summary>
     /// <returns>The complete moves, the earliest first.</returns>
     private List<QueueMove> MendSplits()
     {
@@ -173,9 +177,9 @@ internal sealed class OfflineCluster : IDisposable
     }
 
     /// <summary>
-    /// Makes the outboxes and their cursors consistent with the queues. An older state reuses offsets and queue numbers. So a
-    /// cursor is moved back to the end of its outbox, or it would skip new messages, and an outbox whose target is gone is deleted,
-    /// or it would deliver to a new queue with the same number.
+    /// Makes the outboxes and their cursors consistent with the queues. An older state reuses offsets and queue numbers. So a cursor beyond
+    /// the end of its outbox is moved back, or it would skip new messages. An outbox whose target is gone is deleted, or it would deliver
+    /// to a new queue with the same number.
     /// </summary>
     private void MendOutboxes(Dictionary<QueueId, QueueInfo> queues, List<QueueMove> moves)
     {

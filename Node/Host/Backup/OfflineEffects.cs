@@ -42,7 +42,7 @@ internal static class OfflineEffects
     public static Effect Loss(string subject, string message, string remedy = "") =>
         new(EffectKind.DataLost, ConditionSeverity.Warning, subject, message) { Remedy = remedy };
 
-    /// <param name="first">The first group.</param>
+    /// <param name="first">The state of group 1, which stores the detached programs.</param>
     /// <param name="kept">The node that keeps its data folder; none if no node does.</param>
     public static IEnumerable<Effect> OfPrograms(OfflineGroup first, PeerId kept)
     {

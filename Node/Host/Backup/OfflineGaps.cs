@@ -10,7 +10,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Backup;
 
 /// <summary>
-/// Leaves the <see cref="NumberGaps"/> in the states from which a cluster continues. The results are ordinary states of their level.
+/// Skips ranges of ids and revisions (<see cref="NumberGaps"/>) in the states from which a restored or recovered cluster continues, so that
+/// numbers of the lost history are not given out again. The results are ordinary states of their data format.
 /// </summary>
 internal static class OfflineGaps
 {

@@ -6,10 +6,12 @@ using static Wetware.Host.Backup.OfflineEffects;
 
 namespace Wetware.Host.Backup;
 
-/// <summary>What a recovery from some folders loses. No folder knows what the others have received since its own last entry.</summary>
+/// <summary>
+/// Describes what a recovery from some data folders loses. No folder records what other nodes received after its own last entry.
+/// </summary>
 internal static class RecoveryEffects
 {
-    /// <summary>A lost entry can be one that took rights away.</summary>
+    /// <summary>The warning that access rights may come back, because a lost log entry can be one that took rights away.</summary>
     public static Effect OfAccess { get; } =
         new(
             EffectKind.RightGained,
@@ -21,7 +23,7 @@ internal static class RecoveryEffects
             Remedy = "repeat them before clients connect; 'ww auth list' shows the revoked peers",
         };
 
-    /// <summary>Where each folder ends, and from which one each group continues.</summary>
+    /// <summary>Reports where each folder's log ends, and from which folder each Raft group continues.</summary>
     public static IEnumerable<Effect> OfFolders(IReadOnlyList<SurvivingFolder> folders)
     {
         var best = SourceOf(GroupInfo.First, folders);
@@ -97,7 +99,9 @@ internal static class RecoveryEffects
         }
     }
 
-    /// <summary>The choice of <see cref="OfflineCluster.Add"/>.</summary>
+    /// <summary>
+    /// The folder from which a group continues: the one with the latest log, as <see cref="OfflineCluster.Add"/> chooses it.
+    /// </summary>
     private static SurvivingFolder SourceOf(GroupId group, IEnumerable<SurvivingFolder> folders) =>
         folders.Where(folder => folder.Ends.ContainsKey(group)).MaxBy(folder => (folder.Ends[group].Term, folder.Ends[group].Index))!;
 }

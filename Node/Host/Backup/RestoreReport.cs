@@ -7,8 +7,8 @@ namespace Wetware.Host.Backup;
 /// <summary>What a restore tells the operator.</summary>
 /// <param name="Index">The log index from which the new cluster continues.</param>
 /// <param name="MissingBlobs">The number of pinned blobs whose content is not in the backup.</param>
-/// <param name="Damage">The damaged messages and values, as lines.</param>
-/// <param name="Recorded">What the backup says about access.</param>
+/// <param name="Damage">One line of text for each damaged message or value.</param>
+/// <param name="Recorded">The access settings that the backup has recorded.</param>
 /// <param name="Options">The options of the restore.</param>
 internal sealed record RestoreReport(
     ulong Index,
@@ -24,10 +24,10 @@ internal sealed record RestoreReport(
             ? $"its cluster was closed, so start the node with {AccessOption}, or reopen it with --open"
             : "start the node with the same options";
 
-    /// <summary>The date of the backup, and what it lacks of programs.</summary>
+    /// <summary>The date of the backup, and what it does not contain of detached programs, such as their folders.</summary>
     public IReadOnlyList<Effect> Gaps { get; init; } = [];
 
-    /// <summary>The recorded authority, and its successors.</summary>
+    /// <summary>The recorded certificate authority, and the keys that have replaced it.</summary>
     public Authorities Authorities { get; init; } = new(Options.Namespace, Recorded.Authority);
 
     public Assessment Assessment => new([.. OfData(), .. OfAccess(), .. Gaps]);

@@ -16,7 +16,7 @@ internal sealed class RestoredBlobs(string dataFolder, long bytesMax)
 
     private readonly BlockFolder _folder = new(Path.Combine(dataFolder, ServiceNames.Blobs), bytesMax);
 
-    /// <summary>Stores and holds the blobs of a backup. They spread when other nodes join.</summary>
+    /// <summary>Stores the blobs of a backup, and protects them from eviction. They are replicated when other nodes join.</summary>
     /// <exception cref="WetwareException">They do not fit, cannot be written, or are damaged.</exception>
     public void Take(SnapshotReader archive)
     {
@@ -33,7 +33,7 @@ internal sealed class RestoredBlobs(string dataFolder, long bytesMax)
         }
     }
 
-    /// <summary>The number of blobs that a state pins, and that are not held.</summary>
+    /// <summary>The number of blobs that a state pins, but whose content is not stored.</summary>
     public static int CountMissing(OfflineGroup first, Func<Cid, bool> isHeld) =>
         first
             .List(Encoding.UTF8.GetBytes(PinKeys))

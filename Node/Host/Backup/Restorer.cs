@@ -24,8 +24,8 @@ public static class Restorer
 
     /// <summary>Checks the whole backup, and then creates the folder. If it fails, nothing is left behind.</summary>
     /// <remarks>
-    /// The cluster is a new incarnation, at the level of the backup. New queues, revisions and crawls get numbers far above those of the
-    /// backup, so its digest is another.
+    /// The restored cluster is a new incarnation (it has a new identity), at the cluster level (data format) of the backup. New queues,
+    /// revisions and crawls get numbers far above those of the backup, so the digest of its state differs from the backup's.
     /// </remarks>
     /// <param name="backup">The file or pipe; "-" for standard input. A pipe is copied to the data folder first.</param>
     /// <param name="options">The options of the node that will use the folder.</param>
@@ -93,7 +93,7 @@ public static class Restorer
             };
             using var groups = new OfflineCluster();
             var report = Load(all.Groups, groups, payloads, blobs.Holds, options);
-            // Not a successor: the cluster of the backup may still be running, and then this one is another.
+            // Start with an empty directory of members: the new cluster does not replace the backup's cluster, which may still be running.
             groups.Continue(log, self, new MemberDirectory(), progress);
             SecurityGuard.MarkRestored(folder, options, report.Recorded);
             folder.SaveAlone(DateTimeOffset.UtcNow);

@@ -3,10 +3,12 @@ using Wetware.Host.Consensus.Membership;
 
 namespace Wetware.Host.Backup;
 
-/// <summary>How far the data folder of a stopped node has come, by its own logs.</summary>
+/// <summary>How far the Raft logs in the data folder of a stopped node reach.</summary>
 /// <param name="Path">The folder.</param>
-/// <param name="Peer">Its owner.</param>
-/// <param name="IsMember">False if its log of the first group ends without it, because it was removed or replaced.</param>
+/// <param name="Peer">The node that owns the folder.</param>
+/// <param name="IsMember">
+/// False if the node is no longer a member at the end of its own log of group 1, because it was removed or replaced.
+/// </param>
 /// <param name="Ends">The last entry of each of its groups.</param>
 internal sealed record SurvivingFolder(string Path, PeerId Peer, bool IsMember, IReadOnlyDictionary<GroupId, SurvivingFolder.End> Ends)
 {

@@ -21,7 +21,7 @@ namespace Wetware.Host.Backup;
 /// </summary>
 public sealed class Verifier
 {
-    /// <summary>Damaged messages and values of a state that get a line each.</summary>
+    /// <summary>The most damaged messages and values of a state that are reported individually.</summary>
     private const int NamedMax = 100;
 
     private readonly Action<string, long, long>? _progress;
@@ -174,7 +174,10 @@ public sealed class Verifier
         }
     }
 
-    /// <summary>Reads the parts that are left, because damage has ended the reading of their snapshot, or it is not in use.</summary>
+    /// <summary>
+    /// Verifies the snapshot part files that have not been read yet, either because damage stopped the reading of their snapshot, or
+    /// because that snapshot is not in use.
+    /// </summary>
     private void VerifyParts(PartStore parts)
     {
         foreach (var part in parts.OpenUnverified())

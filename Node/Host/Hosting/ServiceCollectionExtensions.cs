@@ -7,14 +7,14 @@ using Wetware.Core;
 
 namespace Wetware.Host.Hosting;
 
-/// <summary>Embedding by dependency injection.</summary>
+/// <summary>Embeds a node in an application through dependency injection.</summary>
 public static class ServiceCollectionExtensions
 {
     /// <summary>
     /// Runs a node together with the host. Its <see cref="WetwareNode"/> and <see cref="WetwareSession"/> can be injected anywhere, and
-    /// calls wait for the start. After a transient fault the node restarts behind them. After a fatal one the host stops, and its
-    /// <c>Run</c> throws. Adds the health checks "wetware", "wetware-traffic" and "wetware-live", with the tags "ready", "traffic" and
-    /// "live". A rollout must wait for "ready".
+    /// calls wait for the start. After a transient fault the node restarts, and the injected objects stay valid. After a fatal fault the
+    /// host stops, and its <c>Run</c> throws. Adds the health checks "wetware", "wetware-traffic" and "wetware-live", with the tags
+    /// "ready", "traffic" and "live". A rollout must wait for "ready".
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">

@@ -14,7 +14,7 @@ namespace Wetware.Host.Migration;
 /// <param name="last">The last entry of the log.</param>
 /// <param name="term">The term of the new entries.</param>
 /// <param name="time">The time of all commands.</param>
-/// <param name="payloads">Where the machine stores payloads.</param>
+/// <param name="payloads">Where the queues' state machine stores payloads.</param>
 internal sealed class CommandLog(Action<Entry> append, LogIndex last, Term term, ulong time, PayloadOptions payloads) : IDisposable
 {
     /// <summary>The bytes of keys and payloads at which a transaction is full, and the next one begins.</summary>

@@ -12,7 +12,10 @@ using CrawlingLimits = Wetware.Host.Services.Crawling.Limits;
 
 namespace Wetware.Host.Migration;
 
-/// <summary>Writes the commands that create a crawl of format 2 again. It keeps its number and results. A running one continues.</summary>
+/// <summary>
+/// Writes the commands that recreate a crawl from a data folder of format 2. The crawl keeps its number and results. A running crawl
+/// continues.
+/// </summary>
 internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
 {
     /// <summary>
@@ -34,7 +37,7 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
 
     private IEnumerable<CanonicalUrl> Seeds => _request.Seeds.Select(Parse).OfType<CanonicalUrl>();
 
-    /// <summary>Crawls must come in the order of their numbers.</summary>
+    /// <summary>Writes the crawl. Crawls must be written in the order of their numbers.</summary>
     public void Write()
     {
         var results = log.Execute(QueueCommand.CreateQueue(CrawlNames.Results(crawl.Id), Frontier.Output)).Queue;
@@ -115,7 +118,10 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
         };
     }
 
-    /// <summary>The frontier must know the fetched URLs without holding them, so they pass through it before the open ones enter.</summary>
+    /// <summary>
+    /// Rebuilds the frontier (the crawl's queue of URLs). It must remember the fetched URLs as duplicates without containing them, so they
+    /// are enqueued and acked before the open URLs are added.
+    /// </summary>
     private void WriteFrontier()
     {
         var urls = log.Execute(QueueCommand.CreateQueue(CrawlNames.Urls(crawl.Id), Frontier.Options(_request))).Queue;
@@ -132,7 +138,8 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
     }
 
     /// <summary>
-    /// Leases and acks all URLs. To speed that up, each round removes the delay of the leased lanes and raises their limit of leases.
+    /// Leases and acks all URLs. To speed that up, each round removes the delay of the leased lanes (the queue's parts for each host) and
+    /// raises their limit of leases.
     /// </summary>
     private void Drain(QueueId urls)
     {
@@ -163,7 +170,9 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
     private QueueOperation Add(QueueId urls, UrlTask task) =>
         Frontier.Add(urls, Frontier.KeyOf(_request, task.Url), task, Frontier.LaneOf(task.Url), CrawlScope.ScoreDefault);
 
-    /// <summary>A worker gives a message that is not a task a result that says so.</summary>
+    /// <summary>
+    /// Enqueues an open URL. A message that cannot be read as a task is enqueued as it is; a worker then gives it a result that says so.
+    /// </summary>
     private QueueOperation AddOpen(QueueId urls, byte[] bytes) =>
         ReadTask(bytes) is { } task ? Add(urls, task) : QueueOperation.Enqueue(urls, bytes) with { Group = Frontier.LaneOf("") };
 

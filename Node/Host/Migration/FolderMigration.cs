@@ -14,7 +14,7 @@ namespace Wetware.Host.Migration;
 /// kept. After an interruption at any point, the next start begins again or completes the last rename.
 /// </summary>
 /// <param name="folder">The data folder.</param>
-/// <param name="logger">Learns of the start and the end.</param>
+/// <param name="logger">Logs the start and the end of the migration.</param>
 /// <param name="stop">Interrupts the migration.</param>
 internal sealed class FolderMigration(DataFolder folder, ILogger logger, CancellationToken stop)
 {
@@ -95,7 +95,8 @@ internal sealed class FolderMigration(DataFolder folder, ILogger logger, Cancell
     {
         Log.Migrating(logger, folder.FullPath);
 
-        // Other users could read the files of format 2, and the node only corrects those that it uses.
+        // Restrict the folder's permissions: other users could read the files of format 2, and the node only corrects the files that it
+        // uses.
         _ = folder.Close();
         Remove(_log + Complete);
         Remove(_log + Incomplete);

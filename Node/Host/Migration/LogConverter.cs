@@ -15,8 +15,9 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Host.Migration;
 
 /// <summary>
-/// Writes a log of format 3, at cluster level 1, from one of format 2. It has the same owner, indexes, terms and changes of members, but
-/// its snapshot has no queues and its old entries no commands. New entries after them build the state; see <see cref="ImportTerms"/>.
+/// Writes a log of format 3, at cluster level 1 (the oldest version of the replicated behaviour), from one of format 2. It has the same
+/// owner, indexes, terms and changes of members, but its snapshot has no queues and its old entries no commands. New entries after them
+/// build the state; see <see cref="ImportTerms"/>.
 /// </summary>
 internal sealed class LogConverter
 {

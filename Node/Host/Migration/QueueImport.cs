@@ -10,12 +10,12 @@ using Wetware.Queue;
 namespace Wetware.Host.Migration;
 
 /// <summary>
-/// Writes the commands that create a queue of format 2 again, with its number, offsets, states, dedupe keys and counters. They are the
-/// steps of a split, whose source is a machine with only this queue.
+/// Writes the commands that recreate a queue of format 2, with its number, offsets, states, dedupe keys and counters. They are the same
+/// steps by which a shard split moves a queue, with a temporary state machine that has only this queue as the source.
 /// </summary>
 internal static class QueueImport
 {
-    /// <summary>Queues must come in the order of their numbers.</summary>
+    /// <summary>Writes one queue. Queues must be written in the order of their numbers.</summary>
     public static void Write(CommandLog log, OldQueue queue, string name, ulong clock, PayloadOptions payloads)
     {
         using var source = new QueueMachine(payloads);
@@ -103,7 +103,7 @@ internal static class QueueImport
 
         public void Dispose()
         {
-            // It holds only memory.
+            // There is nothing to release: the snapshot holds only managed memory.
         }
     }
 }

@@ -47,7 +47,8 @@ internal static class ApiEndpoints
                 routes.MapMethods(path.Key, MethodsOf(operation), context => server.ServeAsync(context, operation)).WithMetadata(operation);
             }
 
-            // The router prefers the endpoints that name a method. Its own refusal has no body.
+            // This catch-all only gets other methods, because the router prefers endpoints that name a method. It exists because the
+            // router's own 405 response has no body.
             var allowed = string.Join(", ", path.SelectMany(MethodsOf));
             routes.Map(path.Key, context =>
                 RefuseAsync(
@@ -58,7 +59,7 @@ internal static class ApiEndpoints
             );
         }
 
-        // An embedding application can have routes of its own there.
+        // This route has the lowest priority, because an embedding application can have routes of its own under /v1.
         const string Unknown = "there is no such route; see /v1/openapi.json, and write a slash in a name as %2F";
         routes
             .Map("/v1/{**path}", static context => RefuseAsync(context, new(StatusCodes.Status404NotFound, "not-found", Unknown), null))

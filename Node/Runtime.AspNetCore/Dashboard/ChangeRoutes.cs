@@ -43,7 +43,8 @@ internal static class ChangeRoutes
 
     private static async Task<string> RemoveAsync(HttpCall call, CancellationToken stop)
     {
-        // These routes ignore unknown parameters, and a caller who guesses this one must not lose the member.
+        // Refuse a parameter such as dryRun. These routes ignore unknown parameters, so a caller who guesses that name would otherwise
+        // really remove the member.
         if (call.Context.Request.Query.Keys.Any(static name => name.StartsWith("dry", StringComparison.OrdinalIgnoreCase)))
         {
             throw new WetwareException(FailureReason.Invalid, "for a dry run, post to /api/dry-run/members/NAME/remove");

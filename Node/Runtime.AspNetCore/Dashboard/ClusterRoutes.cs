@@ -13,7 +13,10 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>Nodes, Raft groups and state machines. The first two can be read without a quorum, when an operator needs them most.</summary>
+/// <summary>
+/// The dashboard's routes for nodes, Raft groups and state machines. Nodes and groups can be read without a quorum, when an operator needs
+/// them most.
+/// </summary>
 internal static class ClusterRoutes
 {
     public static void Map(HttpApi api)

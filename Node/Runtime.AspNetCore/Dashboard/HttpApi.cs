@@ -14,8 +14,9 @@ using Wetware.Host.Sessions;
 namespace Wetware.AspNetCore.Dashboard;
 
 /// <summary>
-/// Adds routes behind the gate. Each one gets the caller's session and a deadline. A failure becomes a status code and
-/// <c>{"error": "..."}</c>. A route has <see cref="RouteKind.Data"/>, unless its metadata names another kind.
+/// Adds routes whose requests must pass <c>HttpGate</c>, which authenticates them. Each one gets the caller's session and a deadline. A
+/// failure becomes a status code and <c>{"error": "..."}</c>. A route has <see cref="RouteKind.Data"/>, unless its metadata names another
+/// kind.
 /// </summary>
 internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogger logger)
 {

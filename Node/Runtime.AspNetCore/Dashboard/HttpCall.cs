@@ -9,7 +9,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>A request that the gate has accepted.</summary>
+/// <summary>A request that <c>HttpGate</c> has authenticated and accepted.</summary>
 /// <param name="context">The request and its response.</param>
 /// <param name="node">The node.</param>
 /// <param name="held">The session of the request's account, which this object owns; null for the node's own.</param>
@@ -35,7 +35,9 @@ internal sealed class HttpCall(HttpContext context, WetwareRuntime node, HeldSes
     /// <summary>Canceled when the caller's rights change.</summary>
     public CancellationToken RightsChanged => rights?.Changed ?? CancellationToken.None;
 
-    /// <summary>Whether to offer an action. The session still checks it.</summary>
+    /// <summary>
+    /// Whether the dashboard should offer an action to the caller. The session checks the right again when the action is called.
+    /// </summary>
     public bool May(string service, string action, string name = "") => rights?.Allows(service, action, name) ?? true;
 
     /// <summary>Guards data that no capability of a session provides.</summary>
@@ -55,7 +57,7 @@ internal sealed class HttpCall(HttpContext context, WetwareRuntime node, HeldSes
     public T Number<T>(string name)
         where T : IBinaryInteger<T>, IMinMaxValue<T> => Value(name, NumberText.Whole<T>);
 
-    /// <summary>A parameter, read by one of the shared readers.</summary>
+    /// <summary>A parameter, parsed by the given function.</summary>
     /// <exception cref="WetwareException">It is malformed, or missing without a default.</exception>
     public T Value<T>(string name, Func<string, T> read, string? otherwise = null)
     {

@@ -6,10 +6,12 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>Queues and keys. Their names may contain slashes, so they are in the query.</summary>
+/// <summary>Queues and keys. Their names may contain slashes, so they are passed in the query string.</summary>
 internal static class QueueRoutes
 {
-    /// <summary>Messages or keys of a view. Their whole values are read every second, so they are fewer than other rows.</summary>
+    /// <summary>
+    /// The most messages or keys in a view. The limit is lower than for other rows, because their whole values are read every second.
+    /// </summary>
     private const int ValuesMax = 50;
 
     public static void Map(HttpApi api)

@@ -6,7 +6,9 @@ namespace Wetware.AspNetCore.Dashboard;
 
 /// <summary>Keeps the log lines of the last hour. Safe for concurrent use.</summary>
 /// <param name="clock">The time of a line.</param>
-/// <param name="categories">The start of the categories that are kept. The log of an embedding application is not the cluster's.</param>
+/// <param name="categories">
+/// The prefix of the logger categories that are kept, so that an embedding application's own log is left out.
+/// </param>
 internal sealed class RecentLog(TimeProvider clock, string categories) : ILoggerProvider, ILogger
 {
     private readonly Queue<Line> _lines = new();

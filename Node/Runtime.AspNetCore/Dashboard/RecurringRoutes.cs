@@ -4,7 +4,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>Recurring publishes. Their names may contain slashes, so they are in the query.</summary>
+/// <summary>Recurring publishes. Their names may contain slashes, so they are passed in the query string.</summary>
 internal static class RecurringRoutes
 {
     public static void Map(HttpApi api)

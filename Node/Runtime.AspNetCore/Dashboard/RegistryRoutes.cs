@@ -7,7 +7,7 @@ using Wetware.Core;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>The global names of processes. The parameter <c>environment</c> selects where names are unique.</summary>
+/// <summary>The global names of processes. The parameter <c>environment</c> selects the namespace in which names are unique.</summary>
 internal static class RegistryRoutes
 {
     private const string All = "/api/registry";

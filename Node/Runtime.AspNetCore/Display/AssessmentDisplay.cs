@@ -3,7 +3,7 @@ using Wetware.Protocol.Changes;
 
 namespace Wetware.AspNetCore.Display;
 
-/// <summary>Assessments as the HTTP port and <c>ww</c> show them.</summary>
+/// <summary>Assessments (the effects that a change would have) as the HTTP port and <c>ww</c> show them.</summary>
 internal static class AssessmentDisplay
 {
     public static object Json(Assessment assessment) => new { isDangerous = assessment.IsDangerous, effects = Rows(assessment) };

@@ -4,7 +4,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.AspNetCore.Display;
 
-/// <summary>Conditions as the dashboard and <c>ww</c> show them.</summary>
+/// <summary>Health conditions as the dashboard and <c>ww</c> show them.</summary>
 internal static class ConditionDisplay
 {
     public static object Row(HealthCondition condition) =>

@@ -55,7 +55,7 @@ internal static class HealthDisplay
         };
     }
 
-    /// <summary>What the others have found about a member that has sent no report.</summary>
+    /// <summary>The link state that the other members report for a member that has sent no report.</summary>
     private static LinkState StateOfSilent(MemberHealth member, IReadOnlyList<MemberHealth> all) =>
         all.SelectMany(static one => one.Links).Where(link => link.To == member.Node).Select(static link => link.State).FirstOrDefault();
 

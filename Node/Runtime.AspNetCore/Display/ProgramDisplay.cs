@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.AspNetCore.Display;
 
-/// <summary>Detached programs as <c>ww</c> and the dashboard show them.</summary>
+/// <summary>Detached programs (those that the cluster keeps running) as <c>ww</c> and the dashboard show them.</summary>
 internal static class ProgramDisplay
 {
     public static object Describe(ProgramStatus program) =>

@@ -9,8 +9,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.AspNetCore.Requests;
 
 /// <summary>
-/// Decides who has sent a request. There are no cookies, so a browser never sends a token by itself. A request without a token has its
-/// rights only from its place in the network, so the gate refuses those that a foreign web page has caused. Safe for concurrent use.
+/// Decides who has sent a request. There are no cookies, so a browser never sends a token by itself. A request without a token is trusted
+/// only because it can reach the port, so the gate refuses such requests if a foreign web page has caused them. Safe for concurrent use.
 /// </summary>
 /// <param name="options">Which requests without a token are served.</param>
 /// <param name="current">Returns the node; null while there is none.</param>
@@ -31,7 +31,7 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
         request.Headers.ContainsKey(CrawlMark.Header)
         || request.Headers.UserAgent.ToString().StartsWith("wetware/", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Waits for a login. An account that the cluster refuses is as good as no token.</summary>
+    /// <summary>Waits for a login. If the cluster refuses the account, the request fails with status 401, as without a token.</summary>
     public static async ValueTask<T> LogInAsync<T>(Task<T> login)
     {
         try

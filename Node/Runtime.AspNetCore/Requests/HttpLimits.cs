@@ -3,7 +3,9 @@ namespace Wetware.AspNetCore.Requests;
 /// <summary>The limits of the dashboard and the API.</summary>
 internal static class HttpLimits
 {
-    /// <summary>Requests of the dashboard in progress. One account can have three quarters. Further ones get status 429.</summary>
+    /// <summary>
+    /// The most dashboard requests in progress. One account can have three quarters of them. Further ones get status 429.
+    /// </summary>
     public const int RequestsMax = 128;
 
     /// <summary>Bytes of messages or values after which a list ends, because they are read whole, every second.</summary>
@@ -27,7 +29,9 @@ internal static class HttpLimits
     /// <summary>Characters that are kept of a log line, so that all lines take 4 MB at most.</summary>
     public const int LogLineCharsMax = 1_000;
 
-    /// <summary>Requests of the API in progress. As many again can wait for messages or locks. Further ones get status 429.</summary>
+    /// <summary>
+    /// Requests of the API in progress. The same number of further requests can wait for messages or locks. Further ones get status 429.
+    /// </summary>
     public const int CallsMax = 1_024;
 
     /// <summary>Streams of the API. Each can hold a page of keys. Further ones get status 429.</summary>
@@ -42,10 +46,15 @@ internal static class HttpLimits
     /// <summary>Bytes of all bodies that the API is receiving or sending. Further requests get status 429.</summary>
     public const int BodiesBytesMax = 64 << 20;
 
-    /// <summary>Characters of the tokens whose signatures need no second check. Beyond it, the least recently used are forgotten.</summary>
+    /// <summary>
+    /// The total characters of the cached tokens whose signatures were already verified. Beyond it, the least recently used are forgotten.
+    /// </summary>
     public const int TokenCharsMax = 1 << 20;
 
-    /// <summary>Queues that an account remembers, and as many machines. Beyond it, the least recently used are looked up again.</summary>
+    /// <summary>
+    /// The most queue handles that are cached for an account, and the most state machine handles. Beyond it, the least recently used are
+    /// looked up again.
+    /// </summary>
     public const int HandlesMax = 1_024;
 
     /// <summary>The time for a body to arrive, or for a part of a response to leave. A slower client is disconnected.</summary>

@@ -5,7 +5,10 @@ using Microsoft.Net.Http.Headers;
 
 namespace Wetware.AspNetCore.Requests;
 
-/// <summary>Checks the headers that change the meaning of a request. To ignore one would do something else than the client has asked for.</summary>
+/// <summary>
+/// Checks the headers that change the meaning of a request. Ignoring such a header would do something other than what the client has asked
+/// for.
+/// </summary>
 internal static class RequestHeaders
 {
     private static readonly string[] s_methods = ["X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override"];
@@ -13,7 +16,10 @@ internal static class RequestHeaders
     private static readonly string[] s_parts = [HeaderNames.ContentRange, HeaderNames.Range, HeaderNames.IfRange];
     private static readonly string[] s_digests = ["Content-Digest", "Repr-Digest", "Digest", HeaderNames.ContentMD5];
 
-    /// <summary>A read may ignore <c>Range</c> and <c>If-Modified-Since</c>: status 200 says that the response is complete.</summary>
+    /// <summary>
+    /// Refuses headers that the route cannot honour. A read may ignore <c>Range</c> and <c>If-Modified-Since</c>, because status 200 says
+    /// that the response is complete.
+    /// </summary>
     /// <exception cref="BadHttpRequestException">The route cannot honour a header.</exception>
     public static void RefuseUnsupported(HttpRequest request, bool hasEntityTags)
     {
@@ -27,7 +33,7 @@ internal static class RequestHeaders
             throw new BadHttpRequestException("only a key takes If-Match and If-None-Match; in a transaction, use 'expect'");
         }
 
-        // If-Match takes precedence over it (RFC 9110, section 13.1.4).
+        // If-Match takes precedence over If-Unmodified-Since (RFC 9110, section 13.1.4).
         if (headers.IfUnmodifiedSince.Count > 0 && headers.IfMatch.Count == 0)
         {
             throw new BadHttpRequestException("If-Unmodified-Since is not supported; send the ETag of a key as If-Match");
@@ -84,7 +90,7 @@ internal static class RequestHeaders
         }
     }
 
-    /// <exception cref="BadHttpRequestException">The body would be another text in the charset that it declares.</exception>
+    /// <exception cref="BadHttpRequestException">The body declares a charset other than UTF-8, and is not plain ASCII.</exception>
     public static void RequireUtf8(HttpRequest request, ReadOnlySpan<byte> body)
     {
         if (
@@ -99,7 +105,7 @@ internal static class RequestHeaders
 
     private static void VerifyDigest(string name, string list, ReadOnlySpan<byte> body)
     {
-        // A header can repeat an algorithm any number of times.
+        // Each hash is computed only once, because a header can repeat an algorithm any number of times.
         var actual = new Dictionary<HashAlgorithmName, string>();
         foreach (var member in list.Split(',', StringSplitOptions.TrimEntries))
         {

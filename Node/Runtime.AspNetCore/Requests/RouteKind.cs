@@ -1,6 +1,9 @@
 namespace Wetware.AspNetCore.Requests;
 
-/// <summary>What a route reveals. In a closed cluster that serves anonymous requests, it decides whether a token is needed.</summary>
+/// <summary>
+/// What a route reveals. In a closed cluster (one that admits only known keys) that serves anonymous requests, this decides whether a token
+/// is needed.
+/// </summary>
 internal enum RouteKind
 {
     /// <summary>A route of the dashboard that shows users' data, or changes anything. It needs a token, unless an option opens it.</summary>

@@ -9,7 +9,7 @@ namespace Wetware.Host.Migration.Format2;
 /// <summary>A crawl of format 2, which kept everything in queues.</summary>
 /// <param name="Id">The offset of its request, plus one.</param>
 /// <param name="Request">The request, with its program while the crawl runs.</param>
-/// <param name="Urls">The frontier; null if no node had begun the crawl.</param>
+/// <param name="Urls">The queue of waiting URLs; null if no node had begun the crawl.</param>
 /// <param name="Results">The results; null if no node had begun the crawl.</param>
 /// <param name="IsCancelled">Whether it was cancelled.</param>
 internal sealed record OldCrawl(ulong Id, CrawlRequest Request, OldQueue? Urls, OldQueue? Results, bool IsCancelled)

@@ -51,7 +51,9 @@ internal sealed class OldLog : IDisposable
 
     public LogIdentity Identity => _log.Identity;
 
-    /// <summary>The member number of the owner: that of its peer, with three bytes of the folder's incarnation.</summary>
+    /// <summary>
+    /// The member number of the log's owner: the number of its peer, with the last three bytes taken from the id of the data folder.
+    /// </summary>
     public NodeId Self => new((Identity.Node.Value & ~FolderMask) | (Identity.Incarnation & FolderMask));
 
     /// <summary>The only group of that format.</summary>

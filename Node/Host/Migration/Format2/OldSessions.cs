@@ -1,8 +1,8 @@
 namespace Wetware.Host.Migration.Format2;
 
 /// <summary>
-/// The command sessions of format 2. They tell which commands in a log were repetitions. Only the sizes of their replies matter, because
-/// these decided when a session ended.
+/// The command sessions of format 2, by which retries were recognized. They tell which commands in a log were repetitions. Only the sizes
+/// of their replies matter, because these decided when a session ended.
 /// </summary>
 internal sealed class OldSessions
 {

@@ -30,11 +30,11 @@ public sealed record ProcessOptions
     [Setting("Engine of programs that name none: wasmtime or managed. By default, the first that loads.", "--engine", Value = "name")]
     public string Engine { get; init; } = "";
 
-    /// <summary>The newest version of WebAssembly that programs may use. The managed engine has a part of 3.</summary>
+    /// <summary>The newest version of WebAssembly that programs may use. The managed engine supports only a part of version 3.</summary>
     [Setting("Newest version of WebAssembly that programs may use. The managed engine has a part of 3.", Min = "2", Max = "3")]
     public int WasmVersion { get; init; } = 3;
 
-    /// <summary>The folders of this machine that every program sees.</summary>
+    /// <summary>The folders of this host that every program sees.</summary>
     public IReadOnlyList<Preopen> Folders
     {
         get => (IReadOnlyList<Preopen>?)_folders ?? [];
@@ -85,7 +85,7 @@ public sealed record ProcessOptions
     [Setting("Processor time to compile one program.", Min = "100ms")]
     public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Bytes of memory to compile one program. A small machine allows less.</summary>
+    /// <summary>Bytes of memory to compile one program. A host with little memory allows less.</summary>
     [Setting("Memory to compile one program. A small machine allows less.", Min = "128MiB")]
     public long CompileBytesMax { get; init; } = 2L << 30;
 
@@ -98,7 +98,7 @@ public sealed record ProcessOptions
     public long CompiledBytesMax { get; init; } = 512L << 20;
 
     /// <summary>
-    /// The folder in which machine code outlives the process. By default, <c>wetware</c> in the user's folder for caches.
+    /// The folder in which compiled native code is cached across restarts. By default, <c>wetware</c> in the user's folder for caches.
     /// </summary>
     [Setting("Folder in which machine code outlives the process. By default, wetware in the user's folder for caches.", Value = "folder")]
     public string CodeFolder { get; init; } = "";
@@ -107,7 +107,10 @@ public sealed record ProcessOptions
     [Setting("Size of the machine code in that folder; 0 keeps none.", Min = "0")]
     public long CodeBytesMax { get; init; } = 1L << 30;
 
-    /// <summary>Bytes of the private folders of all detached programs on the node, counted by their limits.</summary>
+    /// <summary>
+    /// The total size of the private folders of all detached programs (those that the cluster keeps running) on the node. Each folder
+    /// counts with its size limit.
+    /// </summary>
     [Setting("Sum of the sizes of the private folders of detached programs. One account can have three quarters.", Min = "0")]
     public long FolderBytesMax { get; init; } = 16L << 30;
 

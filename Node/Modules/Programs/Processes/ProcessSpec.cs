@@ -6,13 +6,13 @@ using Wetware.Wasm;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>The program to run and its environment. Owns the references.</summary>
-/// <param name="Cid">The module's bytes.</param>
+/// <param name="Cid">The content id of the module's bytecode.</param>
 /// <param name="Module">The compiled bytecode.</param>
 /// <param name="Arguments">All arguments, the program's name first.</param>
-/// <param name="Environment">The environment.</param>
+/// <param name="Environment">The environment variables.</param>
 /// <param name="Streams">The standard streams.</param>
 /// <param name="Session">The session that the program gets over its socket; null for none.</param>
-/// <param name="NewExecutor">Creates an executor that belongs to a process.</param>
+/// <param name="NewExecutor">Creates the executor (the capability that starts child programs) for the process with the given pid.</param>
 internal sealed record ProcessSpec(
     Cid Cid,
     IModule Module,

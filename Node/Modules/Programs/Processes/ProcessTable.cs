@@ -33,7 +33,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
     private bool _isClosed;
     private BackgroundJob? _watch;
 
-    /// <summary>The id of this run of the node; the default value outside a node.</summary>
+    /// <summary>Identifies this run of the node's process; the default value outside a node.</summary>
     public ServerId Server { get; set; }
 
     /// <summary>The budget that is charged for the memory of the programs' connections.</summary>
@@ -100,7 +100,8 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
     }
 
     /// <summary>
-    /// The programs that a group sees, parents before children: its own programs if it is leased, otherwise all descendants of its owner.
+    /// The programs that a process group may list and kill, parents before children. A group that was created inside another sees its own
+    /// programs. Any other group sees all descendants of its owner.
     /// </summary>
     public List<GuestProcess> List(ProcessGroup group)
     {
@@ -128,7 +129,9 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
         }
     }
 
-    /// <summary>Creates a group inside another one. It can end alone, and ends with the outer group at the latest.</summary>
+    /// <summary>
+    /// Creates a process group inside another one. The new group can end by itself, and ends with the outer group at the latest.
+    /// </summary>
     /// <exception cref="RpcException">The group has ended, or is inside too many others.</exception>
     public ProcessGroup Lease(ProcessGroup above)
     {
@@ -255,7 +258,10 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
         }
     }
 
-    /// <summary>An account can log in several times, so its programs are counted in all of its sessions.</summary>
+    /// <summary>
+    /// Enforces the limits on an account's number of programs. An account can log in several times, so its programs are counted across all
+    /// its sessions.
+    /// </summary>
     private void CheckAccount(SessionBudget budget)
     {
         var own = budget.Account.IsNone ? 0 : _accounts.GetValueOrDefault(budget.Account);

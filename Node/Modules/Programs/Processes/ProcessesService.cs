@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 /// <param name="table">The programs of the node.</param>
 /// <param name="bytecode">Returns the bytecode of the node.</param>
-/// <param name="guard">That of the node.</param>
+/// <param name="guard">The node's guard, which catches the exceptions of callbacks.</param>
 internal sealed class ProcessesService(Lazy<ProcessTable> table, Func<BytecodeStore> bytecode, Guard guard) : ISessionService
 {
     public string Name => ServiceNames.Processes;

@@ -5,7 +5,9 @@ namespace Wetware.Host.Services.Processes;
 /// <summary>Divides processors among accounts by max-min fairness. The first processors are reserved for the node itself.</summary>
 internal static class ProcessorPlan
 {
-    /// <summary>Returns the processors of each account; null if all threads fit without a plan.</summary>
+    /// <summary>
+    /// Returns the range of processors for each account; null if all runnable threads fit, so that no account needs to be confined.
+    /// </summary>
     /// <param name="loads">The runnable threads of each account, in ascending order.</param>
     /// <param name="processors">The number of processors.</param>
     /// <param name="reserved">How many of them the node wants.</param>

@@ -25,8 +25,8 @@ internal sealed class ProcessorShares(int reserved, JobSupervisor jobs)
     private bool _isSampling;
 
     /// <summary>
-    /// The processors of the process. Under a CPU quota, only the first few are used. So the list starts at a random one, and nodes on one
-    /// machine do not all choose the same.
+    /// The processors of the process. Under a CPU quota, only the first few are used. So the list then starts at a random processor, and
+    /// nodes on one host do not all choose the same ones.
     /// </summary>
     private int[] All { get; } = OperatingSystem.IsLinux() ? Rotated(LinuxThreads.Processors(Environment.ProcessId)) : [];
 

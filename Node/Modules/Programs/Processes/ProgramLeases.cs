@@ -4,7 +4,10 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>The leases of a program by their numbers. They are renewed while they are here. Not safe for concurrent use.</summary>
+/// <summary>
+/// The message leases that a program holds, by their numbers. They are renewed while they are in this collection. Not safe for concurrent
+/// use.
+/// </summary>
 internal sealed class ProgramLeases : IAsyncDisposable
 {
     private static readonly ConsumeOptions s_options = new() { Prefetch = 1, Visibility = TimeSpan.FromSeconds(5) };

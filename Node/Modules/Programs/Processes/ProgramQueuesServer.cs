@@ -11,8 +11,8 @@ using Kind = Wetware.Protocol.Wire.ProgramQueues.Kind;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Runs the client library for a program, on the program's own capability for the queues. So a guest kit needs no command sessions,
-/// retries or renewals. It serves one call at a time.
+/// Runs the client library for a program, on the program's own capability for the queues. So the library inside the WebAssembly program
+/// needs no retries, detection of duplicates or lease renewals. It serves one call at a time.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "It ends with its program, and not with the last reference to it.")]
 internal sealed class ProgramQueuesServer : ProgramQueues.IServer

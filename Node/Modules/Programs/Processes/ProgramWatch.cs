@@ -27,7 +27,7 @@ internal readonly struct ProgramWatch : IDisposable
         return new ProgramWatch(span);
     }
 
-    /// <summary>The program has ended.</summary>
+    /// <summary>Records the end of the program.</summary>
     public void End(in ProcessEnd end)
     {
         var ending = SpanErrors.Word(end.Ending);

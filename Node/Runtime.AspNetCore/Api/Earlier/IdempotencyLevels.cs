@@ -45,7 +45,7 @@ internal static class IdempotencyLevels
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unsupported)
         {
-            // The level has not reached its placement group yet.
+            // The required cluster level (the version of the replicated behaviour) has not reached the request's shard yet.
         }
 
         try

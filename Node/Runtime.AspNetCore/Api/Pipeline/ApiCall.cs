@@ -17,7 +17,7 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
     private Dictionary<string, PartitionedQueue>? _fresh;
     private bool _hasRecalled;
 
-    // The queues that it has asked for. Few requests have more than one.
+    // The queues that this request has asked for. Few requests have more than one.
     private string? _queue;
     private HashSet<string>? _otherQueues;
 

@@ -15,11 +15,12 @@ internal sealed class ApiServer(HttpGate gate)
 {
     private const int NamedGroupsMax = 8;
 
-    // By the life of their rights; the anonymous one by the run of the node.
+    // The cached accounts. Each is keyed by the object that lives as long as its rights; the anonymous account is keyed by the current run
+    // of the node.
     private readonly ConditionalWeakTable<object, Lazy<ApiAccount>> _accounts = [];
     private readonly SharedQuota _memory = new(ExceededLimit.Of(HttpLimits.BodiesBytesMax), "bytes of HTTP bodies in memory");
 
-    // In the order of OperationTime.
+    // The quotas of concurrent requests, in the order of OperationTime.
     private readonly SharedQuota[] _places =
     [
         Places(ExceededLimit.Of(HttpLimits.CallsMax), "HTTP requests in progress"),
@@ -60,7 +61,7 @@ internal sealed class ApiServer(HttpGate gate)
         {
             if (context.Response.HasStarted)
             {
-                // A part of a list must not look like the whole.
+                // The response has started, so abort the connection: a partial list must not look complete.
                 context.Abort();
                 return;
             }

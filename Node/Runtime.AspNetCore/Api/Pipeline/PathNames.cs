@@ -21,11 +21,11 @@ internal static class PathNames
         var path = context.Features.Get<IHttpRequestFeature>()?.RawTarget?.Split('?', 2)[0] ?? "";
         if (!path.Contains('%', StringComparison.Ordinal) && !path.Contains("/.", StringComparison.Ordinal))
         {
-            // A test server has no raw target.
+            // A test server provides no raw request target, so use the routed value.
             return WithSlashes(routed);
         }
 
-        // Counted from the end, because the routes can have a prefix.
+        // Segments are counted from the end, because the routes can have a prefix.
         var after = pattern.Split('/').SkipWhile(part => part != $"{{{name}}}").Count() - 1;
         var segments = Array.ConvertAll((after < 0 ? path : path.TrimEnd('/')).Split('/'), Decode);
         var exact = string.Join('/', segments.SkipLast(after).TakeLast(routed.AsSpan().Count('/') + 1));

@@ -50,7 +50,7 @@ internal sealed record Reply(int Status, string MediaType = "", ReadOnlyMemory<b
             (response.ContentType, response.ContentLength) = (MediaType, Body.Length);
         }
 
-        // In parts, because the web server copies whatever it is given.
+        // Write in parts, because the web server copies whatever it is given.
         for (var at = 0; at < Body.Length; at += PartBytes)
         {
             await response.Body.WriteAsync(Body.Slice(at, Math.Min(PartBytes, Body.Length - at)), stop);

@@ -54,7 +54,7 @@ internal static class MachineApi
             return earlier;
         }
 
-        // All callers of a machine share its keys, but each token has its own.
+        // A state machine has one set of idempotency keys for all callers. Each account gets its own by hashing the key with the account.
         var account = call.Account.Rights.Account;
         var hash = IdempotencyRules.HashOf(key);
         hash = account == IdempotencyKeys.Anonymous ? hash : IdempotencyRules.OfAccount(account, hash);

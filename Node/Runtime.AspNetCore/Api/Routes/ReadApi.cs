@@ -100,19 +100,21 @@ internal static class ReadApi
     {
         call.Account.Rights.Require(ServiceNames.Queues, GrantText.Consume, queue.Name);
 
-        // An offset means another message after a restore, and in a later queue with this name.
+        // Event ids name the cluster's incarnation and the queue's id, because an offset means another message after a restore, and in a
+        // later queue with this name.
         var origin = $"{call.Account.Incarnation:x16}-{queue.Id.Value}-";
         var recovery = await queue.GetRecoveryAsync(stop);
         var source = $"{origin}{recovery.Count}-";
 
-        // For the client, offset 0 is the same as the start. Here, it asks to be told what is missing.
+        // The client library treats offset 0 as the oldest message. Here, an explicit offset, even 0, asks to be told about removed
+        // messages.
         var isOffset = call.Context.Request.Query[s_from.Name].ToString() is [>= '0' and <= '9', ..];
         var next =
             call.Get(s_last) is { Length: > 0 } id ? Resume(id, origin, queue, recovery)
             : isOffset ? await queue.OffsetOfAsync(StartOf(call), stop)
             : await queue.FirstOffsetAsync(queue.Binding, StartOf(call), stop);
 
-        // Its id keeps a reader from the end from missing what arrives while it reconnects.
+        // The start event has an id, so that a reader that starts at the end misses nothing that arrives while it reconnects.
         yield return new("start", new { offset = next }, $"{source}{next}");
         await foreach (var message in queue.FollowUntilOutageAsync(QueuePosition.At(next) with { Recoveries = recovery.Count }, stop))
         {

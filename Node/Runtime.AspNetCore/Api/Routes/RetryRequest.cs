@@ -18,7 +18,7 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
 
     protected override async Task<QueueReply?> DecideAsync(IdempotentRequest once)
     {
-        // A batch waits until the next one is found, because the last one takes the key.
+        // Each batch is held back until the next one is found, because the last batch must carry the idempotency key.
         Batch? last = null;
         await foreach (var next in BatchesAsync().Take(Call.Get(Offset) is null ? int.MaxValue : 1))
         {

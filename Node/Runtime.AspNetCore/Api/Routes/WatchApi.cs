@@ -45,7 +45,7 @@ internal static class WatchApi
     private static async IAsyncEnumerable<ServerEvent> WatchAsync(ApiCall call, [EnumeratorCancellation] CancellationToken stop)
     {
         var (prefix, incarnation) = (call.Get(KeyApi.Prefix) ?? "", call.Account.Incarnation);
-        // The first event needs no answer of the cluster, so it would come before a refusal.
+        // Check the right first. The first event needs no answer from the cluster, so it would otherwise be sent before a refusal.
         call.Account.Rights.Require(ServiceNames.Queues, GrantText.Read, prefix + "*");
         var start = call.Get(s_last) ?? new(incarnation, call.Get(s_from), 0);
         start = start.Incarnation == incarnation ? start : default;

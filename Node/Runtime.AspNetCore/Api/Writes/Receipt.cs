@@ -13,7 +13,8 @@ namespace Wetware.AspNetCore.Api.Writes;
 /// </summary>
 internal readonly record struct Receipt(QueueId Queue, LeaseToken Token)
 {
-    // The incarnation, the offset, and 32 bits each for the lease, the queue and the group. The checksum follows.
+    // The cluster's incarnation (an id that a restore changes), the offset, and 32 bits each for the lease, the queue and the group. The
+    // checksum follows.
     private const int FieldBytes = 28;
     private const int Bytes = FieldBytes + sizeof(uint);
 
