@@ -54,7 +54,7 @@ public enum ConditionKind
     /// <summary>A replica has committed entries that are missing from its leader's log.</summary>
     LogForked = 16,
 
-    /// <summary>The replica serves nothing, because its group was recovered, and continues on other replicas.</summary>
+    /// <summary>The replica serves nothing, because its group continues on other replicas, as after a recovery.</summary>
     Superseded = 17,
 
     /// <summary>Another cluster has the same name.</summary>

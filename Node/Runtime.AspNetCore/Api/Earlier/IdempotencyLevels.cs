@@ -37,7 +37,8 @@ internal static class IdempotencyLevels
         }
         catch (KeyReusedException reused)
         {
-            // These reads fail too, unless the record is that of this request.
+            // The key may have a record in the format of an earlier release. These reads throw too, unless that record belongs to this
+            // request.
             foreach (var group in (await call.Account.FormerGroups.OfAsync(reused.Place, call.Stop)).Append(reused.Place.Group))
             {
                 await IdempotencyRecord.Of(call)!.ReadAsync(group);
@@ -59,7 +60,7 @@ internal static class IdempotencyLevels
                 throw;
             }
 
-            // This node was behind the one of the first attempt.
+            // The first attempt ran on a node that already had the new cluster level, which this node has only just reached.
             return await serve(key);
         }
     }

@@ -15,7 +15,8 @@ internal static class IdempotentCommand
     /// <summary>Returns null if the cluster has level 5, and no attempt from before has left a record.</summary>
     public static async Task<Reply?> TryExecuteAsync(ApiCall call, MachineHandle handle, int version)
     {
-        // A replica with that level has those records. Any other catches up through the read.
+        // A replica at that cluster level (the version of the replicated behaviour) has all records of earlier attempts, so a stale read is
+        // enough. Any other replica catches up through a linearizable read.
         var record = IdempotencyRecord.Of(call)!;
         var known = await record.ReadAsync(GroupInfo.First, isStale: await call.Account.HasLevelAsync(FeatureLevel.IdempotencyKeys));
         return known is null && await call.Account.HasLevelAsync(FeatureLevel.IdempotencyKeys)
@@ -44,7 +45,8 @@ internal static class IdempotentCommand
 
         if (failure is { IsTransient: true })
         {
-            // The place keeps this refusal, so the next attempt needs another one.
+            // The state machine would replay this refusal for the recorded session and number, so delete the record: the next attempt needs
+            // new ones.
             await call.Commands.ExecuteAsync(QueueCommand.Transact(record.Forget(known.Revision)), call.Stop);
             throw failure;
         }

@@ -39,7 +39,7 @@ internal sealed class IdempotentLease(ApiCall call, IdempotencyRecord record, Fu
             );
             if (leased is { Messages.Count: > 0 })
             {
-                // The leases belong to the next attempt too, so none gives them back.
+                // A repeat of the request gets the same leases, so they are not given back even if this response is not delivered.
                 var reply = deliver(queue, leased)! with { Undo = null, IsReplayed = !isOwn };
                 if (isOwn && await record.StoreAsync(GroupInfo.First, reply, known.Revision) is not null)
                 {

@@ -47,7 +47,8 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
             }
             catch when (!call.Draining.IsCancellationRequested)
             {
-                // Only the client of a node that stops is sure to retry.
+                // Withdraw the ticket (the place in the lock's queue), unless this node is stopping. Only then is the client sure to retry
+                // and to need it.
                 await ((Task)TryWithdrawAsync(known)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 throw;
             }

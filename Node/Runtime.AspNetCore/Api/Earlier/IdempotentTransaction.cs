@@ -58,7 +58,7 @@ internal sealed class IdempotentTransaction(ApiCall call, IdempotencyRecord reco
         }
         catch (WetwareException failure) when (_sent is not null && failure.Reason is FailureReason.Exhausted or FailureReason.Storage)
         {
-            // The first attempt may be what has used up the room.
+            // The cluster may be full because the first attempt took effect, so look for that attempt's record.
             if (await TryReplayAsync(_sent.Group))
             {
                 return new() { Status = QueueStatus.Repeated };

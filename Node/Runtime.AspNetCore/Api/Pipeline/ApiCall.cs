@@ -145,7 +145,8 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
         }
         catch (WetwareException failure) when (_hasRecalled && failure.Reason is FailureReason.NotFound or FailureReason.Invalid)
         {
-            // It had no effect. The name may belong to a new queue, or the queue may have new options.
+            // The request used a cached queue, and had no effect. The name may belong to a new queue, or the queue may have new options, so
+            // retry without the cache.
             _fresh = [];
             return await operation.Serve(this);
         }

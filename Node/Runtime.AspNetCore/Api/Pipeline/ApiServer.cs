@@ -162,7 +162,8 @@ internal sealed class ApiServer(HttpGate gate)
             return;
         }
 
-        // A stored reply belongs to the next attempt. One for a write that has taken effect cannot be refused, and is small.
+        // Only a read, or a reply that can be undone, may be discarded for lack of memory. Any other reply is for a write that has taken
+        // effect or is stored for a repeat, and it is small.
         var canDiscard = call.Operation.IsRead || reply.Undo is not null;
         var charge = canDiscard ? reply.Body.Length : 0;
         if (canDiscard && (context.RequestAborted.IsCancellationRequested || !_memory.TryTake(payer, charge)))

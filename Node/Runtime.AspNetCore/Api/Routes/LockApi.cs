@@ -66,7 +66,7 @@ internal static class LockApi
             Permits = call.Get(s_permits) ?? 1,
             Owner = call.Get(s_owner) ?? $"{call.Context.Connection.RemoteIpAddress}",
 
-            // The request has a deadline of its own.
+            // The request has a deadline of its own, so the lock's timeout is set to its maximum.
             Timeout = LockLimits.TimeoutMax,
         };
         using var waiting = call.BeginWaiting();

@@ -86,7 +86,8 @@ internal abstract class AdminRequest(ApiCall call)
     {
         try
         {
-            // Below that level, a repeat can reach a node that looks only in the first group.
+            // Below that cluster level (the version of the replicated behaviour), a repeat can reach a node that looks for the idempotency
+            // record only in group 1.
             if (
                 await call.Account.HasLevelAsync(FeatureLevel.IdempotencyInAllGroups)
                 && await DecideAsync(once) is { Note.IsEmpty: false } done

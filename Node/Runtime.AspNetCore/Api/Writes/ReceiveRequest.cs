@@ -30,7 +30,8 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
             };
         var isSpread = source.Partitions.Any(partition => partition.Group != source.Partitions[0].Group);
 
-        // A lease sees only the record in its own group. And a message wakes only one of the waiting attempts of a request.
+        // A lease command sees only the idempotency record in its own shard, so the record is looked up first if the partitions are in
+        // several. It is looked up again after the wait, because a message wakes only one of the waiting attempts of a request.
         return await PollAsync(async partition => (isSpread ? await RecallAsync(request) : null) ?? await LeaseAsync(partition, request))
             ?? await RecallAsync(request)
             ?? Nothing;
@@ -134,7 +135,7 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
         var first = await Task.WhenAny(rests);
         var isOver = waiting.IsCancellationRequested;
         await waiting.CancelAsync();
-        // If a partition has failed, its lease tells why.
+        // Failures are ignored here. If a partition has failed, the lease that follows reports why.
         await Task.WhenAll(rests).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return isOver ? null : partitions[Array.IndexOf(rests, first)];
     }

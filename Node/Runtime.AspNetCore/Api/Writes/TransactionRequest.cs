@@ -52,7 +52,7 @@ internal sealed class TransactionRequest(ApiCall call, Func<QueueTransaction, Va
             }
             catch (WetwareException) when (transaction.HasStaleRead)
             {
-                // A key that has changed since the read may still meet the condition.
+                // A key has changed since it was read, but may still meet the condition. Try again.
             }
             catch (WetwareException failure) when (IsResult(transaction.Reply, failure))
             {
