@@ -5,7 +5,7 @@ namespace Wetware.Capnp;
 /// <summary>
 /// Limits the total memory of several messages under construction, without the first segment of each. Safe for concurrent use.
 /// </summary>
-/// <param name="bytesMax">The limit. Messages that need more memory fail.</param>
+/// <param name="bytesMax">The limit. An allocation that would exceed it throws <c>BuildBudgetException</c>.</param>
 public sealed class BuildBudget(long bytesMax)
 {
     private long _bytes;

@@ -8,8 +8,8 @@ namespace Wetware.Capnp;
 /// </summary>
 public static class Canonical
 {
-    /// <summary>The canonical form of a struct as a root: one segment, without a table.</summary>
-    /// <param name="root">Counts twice against the traversal limit of its message.</param>
+    /// <summary>The canonical form of a message with this struct as its root: one segment, without a segment table.</summary>
+    /// <param name="root">The struct. It is read twice, so it counts twice against the traversal limit of its message.</param>
     /// <exception cref="DecodeException">The struct is malformed or contains a capability, which has no canonical form.</exception>
     public static byte[] Encode(StructReader root) => Encode(root, WireMeasure.Words(root) + 1);
 

@@ -11,7 +11,7 @@ public sealed class CapabilityTable
     public int Count => _entries.Count;
 
     /// <summary>
-    /// The capability at an index, borrowed. Null if there is none: an index from an untrusted message can have any value.
+    /// The capability at an index. The table still owns it. Null if there is none: an index from an untrusted message can have any value.
     /// </summary>
     public ICapability? this[uint index] => index < (uint)_entries.Count ? _entries[(int)index] : null;
 
@@ -30,7 +30,7 @@ public sealed class CapabilityTable
     }
 
     /// <summary>Removes a capability. Its entry stays empty.</summary>
-    /// <param name="index">Any number.</param>
+    /// <param name="index">The index. One that is out of range is allowed, and gives null.</param>
     /// <returns>The capability, which the caller owns; null if there was none.</returns>
     public ICapability? Take(uint index)
     {

@@ -1,6 +1,6 @@
 namespace Wetware.Capnp;
 
-/// <summary>A list or data, which is made with a number of elements.</summary>
+/// <summary>A builder of a list or of Data, which is created with a fixed number of elements.</summary>
 /// <typeparam name="TSelf">The implementing type.</typeparam>
 public interface IListBuilder<TSelf> : IPointerBuilder<TSelf>
     where TSelf : IListBuilder<TSelf>

@@ -6,7 +6,8 @@ public interface IPointerBuilder<TSelf>
     where TSelf : IPointerBuilder<TSelf>
 {
     /// <summary>
-    /// Returns the object behind a pointer for changes in place. For a null pointer, makes a struct or returns an empty list.
+    /// Returns the object behind a pointer for changes in place. For a null pointer, a struct type creates a new struct, and a list type
+    /// returns an empty list.
     /// </summary>
     static abstract TSelf Get(PointerBuilder pointer);
 }

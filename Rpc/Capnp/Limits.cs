@@ -41,7 +41,7 @@ public static class Limits
     /// </summary>
     internal const int NextSegmentBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>Bytes that an idle message keeps for its next use. The rest returns to the array pool.</summary>
+    /// <summary>The most bytes that a reader or builder keeps for its next message. The rest returns to the array pool.</summary>
     internal const int RetainedBytesMax = 1024 * 1024;
 
     /// <summary>Words of the largest segment. Positions are 32-bit byte offsets into an array. Allocating a larger one throws.</summary>

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// The basis of readers and builders: the segments of a message, its read budget, and its capabilities.
-/// Not safe for concurrent use, except that several threads can read. Then the budget may be counted too low.
+/// The base class of message readers and builders: the segments of a message, the number of words that may still be read from it, and its
+/// capabilities. Not safe for concurrent use, except that several threads can read. Concurrent reads may be undercounted.
 /// </summary>
 public abstract class MessageArena : IDisposable
 {
@@ -59,7 +59,7 @@ public abstract class MessageArena : IDisposable
         }
     }
 
-    /// <summary>The segment of a far pointer.</summary>
+    /// <summary>The segment with the id that a far pointer (a pointer into another segment) names.</summary>
     internal Segment GetSegment(uint id)
     {
         if (id >= (uint)SegmentCount)
@@ -70,7 +70,7 @@ public abstract class MessageArena : IDisposable
         return _segments[id]!;
     }
 
-    /// <summary>The segment object of a number. It is made once and reused.</summary>
+    /// <summary>The segment object for an id. It is created once and reused.</summary>
     private protected Segment SegmentAt(int id)
     {
         if (id >= _segments.Length)

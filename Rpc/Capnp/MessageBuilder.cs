@@ -7,8 +7,8 @@ namespace Wetware.Capnp;
 
 /// <summary>
 /// A message under construction. Its memory is pooled. <see cref="Reset"/> starts the next message in the same memory,
-/// <see cref="MessageArena.Dispose()"/> returns the memory. After a message that needed several segments, the next first segment has its
-/// full size, so that messages of similar size use one segment. Not safe for concurrent use.
+/// <see cref="MessageArena.Dispose()"/> returns the memory. After a message that needed several segments, the next message's first segment
+/// is as large as that whole message, up to a limit, so that messages of similar size use one segment. Not safe for concurrent use.
 /// </summary>
 public sealed class MessageBuilder : MessageArena
 {
@@ -109,8 +109,8 @@ public sealed class MessageBuilder : MessageArena
         where T : IStructBuilder<T> => T.Wrap(Root.InitStruct(T.Size));
 
     /// <summary>
-    /// A new pointer that nothing refers to: build something behind it, then <see cref="PointerBuilder.Disown"/> it to have an orphan. The
-    /// pointer's own word stays in the message, unused.
+    /// A new pointer that nothing refers to. Build an object behind it, then <see cref="PointerBuilder.Disown"/> it to get an orphan: an
+    /// object that can be attached elsewhere. The pointer's own word stays in the message, unused.
     /// </summary>
     public PointerBuilder NewPointer()
     {
@@ -124,7 +124,7 @@ public sealed class MessageBuilder : MessageArena
     public T GetRoot<T>()
         where T : IPointerBuilder<T> => T.Get(Root);
 
-    /// <summary>The root as a reader. Only the nesting is limited.</summary>
+    /// <summary>The root as a reader. Reading is limited in nesting depth, but not in the number of words.</summary>
     public PointerReader AsReader() => Root.AsReader();
 
     /// <summary>Bytes of the segment table on a stream.</summary>

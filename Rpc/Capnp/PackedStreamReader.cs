@@ -85,7 +85,7 @@ public sealed class PackedStreamReader
             _ => (int)_header.TotalBytes,
         };
 
-    /// <summary>Continues with the next part when the current memory is full.</summary>
+    /// <summary>Moves on to the next part of the message (first word, segment table, content), once the current part is complete.</summary>
     /// <returns>Whether the message is complete.</returns>
     private bool Advance(MessageReader message)
     {

@@ -68,8 +68,8 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     public StructBuilder InitStruct(StructSize size) => WireBuilder.InitStruct(Live, _bytes, _position, size);
 
     /// <summary>
-    /// The struct behind the pointer, for changes in place. A null pointer becomes a new struct. A struct that is too small is moved to
-    /// where there is room.
+    /// The struct behind the pointer, for changes in place. A null pointer becomes a new struct. A struct that is too small is copied to a
+    /// new, larger place in the message.
     /// </summary>
     public StructBuilder GetStruct(StructSize size) => WireUpgrade.GetStruct(Live, _position, size);
 
@@ -83,8 +83,8 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     public ListBuilder GetList() => WireUpgrade.GetList(Live, _position);
 
     /// <summary>
-    /// The list of structs behind the pointer, for changes in place. Elements that are too small or not structs are moved to where
-    /// there is room.
+    /// The list of structs behind the pointer, for changes in place. Elements that are too small or not structs are copied to a new, larger
+    /// place in the message.
     /// </summary>
     public ListBuilder GetStructList(StructSize size) => WireUpgrade.GetStructList(Live, _position, size);
 
@@ -121,7 +121,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
         return new Orphan(target, pointer, start);
     }
 
-    /// <summary>Attaches an orphan of the same message and clears the old object.</summary>
+    /// <summary>Attaches an orphan (an object without a pointer) of the same message, and clears the old object.</summary>
     public void Adopt(Orphan orphan)
     {
         ArgumentNullException.ThrowIfNull(orphan);
@@ -191,7 +191,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
         }
     }
 
-    /// <summary>Refers to a present or future entry of the message's capability table.</summary>
+    /// <summary>Makes the pointer refer to an entry of the message's capability table. The entry may be added later.</summary>
     public void SetCapabilityIndex(uint index)
     {
         Clear();

@@ -1,6 +1,6 @@
 namespace Wetware.Capnp;
 
-/// <summary>The kind of object that a pointer refers to, after far pointers.</summary>
+/// <summary>The kind of object that a pointer refers to, after following any pointers between segments.</summary>
 public enum PointerKind : byte
 {
     /// <summary>Nothing.</summary>

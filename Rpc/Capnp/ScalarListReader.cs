@@ -44,7 +44,9 @@ public readonly struct ScalarListReader<T> : IPointerReader<ScalarListReader<T>>
             ? MemoryMarshal.Cast<byte, T>(_raw.Packed(Unsafe.SizeOf<T>()))
             : throw new InvalidOperationException("the elements are structs");
 
-    /// <summary>Whether the elements are contiguous. They are, unless the sender made them structs.</summary>
+    /// <summary>
+    /// Whether the elements are contiguous. They are, unless the sender encoded the list with larger elements, such as structs.
+    /// </summary>
     public bool IsContiguous => _raw.Count == 0 || _raw.StepBits == Unsafe.SizeOf<T>() * 8;
 
     /// <summary>Copies the elements.</summary>

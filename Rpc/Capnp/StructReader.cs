@@ -102,12 +102,12 @@ public readonly struct StructReader : IStructReader<StructReader>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ulong GetUInt64(int offset, ulong fallback = 0) => Load<ulong>(offset) ^ fallback;
 
-    /// <summary>Reads a Float32. The default is combined bit by bit, so a NaN is preserved.</summary>
+    /// <summary>Reads a Float32. The stored bits are XORed with those of the default, so a NaN keeps its exact bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public float GetFloat32(int offset, float fallback = 0) =>
         BitConverter.UInt32BitsToSingle(Load<uint>(offset) ^ BitConverter.SingleToUInt32Bits(fallback));
 
-    /// <summary>Reads a Float64. The default is combined bit by bit, so a NaN is preserved.</summary>
+    /// <summary>Reads a Float64. The stored bits are XORed with those of the default, so a NaN keeps its exact bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public double GetFloat64(int offset, double fallback = 0) =>
         BitConverter.UInt64BitsToDouble(Load<ulong>(offset) ^ BitConverter.DoubleToUInt64Bits(fallback));

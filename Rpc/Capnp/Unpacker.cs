@@ -8,7 +8,7 @@ namespace Wetware.Capnp;
 /// <summary>Unpacks words from a stream in pieces of any size. This is a mutable struct: pass it by reference.</summary>
 internal struct Unpacker
 {
-    /// <summary>The most bytes of a tag and its word, without a run.</summary>
+    /// <summary>The largest size of one packed group: a tag byte, up to 8 bytes of its word, and a run length.</summary>
     public const int GroupBytesMax = 1 + 8 + 1;
 
     private const ulong LowBits = 0x0101_0101_0101_0101UL;
@@ -16,7 +16,7 @@ internal struct Unpacker
     private int _zeroBytes;
     private int _rawBytes;
 
-    /// <summary>Whether a run is incomplete.</summary>
+    /// <summary>Whether a run of zero words or of unpacked words has been only partly written to the output.</summary>
     public readonly bool IsInsideRun => (_zeroBytes | _rawBytes) != 0;
 
     /// <summary>Unpacks until the output is full or the input contains no complete group.</summary>

@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// Raw reads and writes at positions that the caller has checked. The format is little-endian, like all machines that .NET 10 supports in
+/// Raw reads and writes at positions that the caller has checked. The format is little-endian, like all processors that .NET 10 supports in
 /// production.
 /// </summary>
 internal static class Wire
@@ -26,7 +26,7 @@ internal static class Wire
         Unsafe.WriteUnaligned(ref Unsafe.AddByteOffset(ref MemoryMarshal.GetArrayDataReference(bytes), (uint)position), value);
     }
 
-    /// <summary>The bits of an element: 64 for a pointer, 0 for inline composites, which have a tag.</summary>
+    /// <summary>The bits of an element: 64 for a pointer, 0 for inline structs, whose size is in a tag word before them.</summary>
     public static int BitsOf(ElementSize size) =>
         size switch
         {

@@ -166,7 +166,7 @@ internal static class WireBuilder
         return pointer;
     }
 
-    /// <summary>The words of the object behind a pointer, including a tag.</summary>
+    /// <summary>The words of the object behind a pointer, including the tag word of a list of structs.</summary>
     public static int WordsOf(WirePointer pointer) =>
         pointer.Kind switch
         {
@@ -207,7 +207,8 @@ internal static class WireBuilder
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static (Segment Segment, int Start) ReserveFar(Segment segment, int position, int words, WirePointer pointer)
     {
-        // The landing pad is placed directly before the object.
+        // The object goes to another segment, so the pointer becomes a far pointer. Its landing pad, the word that it points to, is placed
+        // directly before the object.
         var target = segment;
         var pad = BuilderOf(segment).Allocate(ref target, checked(words + 1));
         pointer.At(0).Store(target.Bytes, pad);

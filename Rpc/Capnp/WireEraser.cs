@@ -18,7 +18,9 @@ internal static class WireEraser
         Wire.Write(segment.Bytes, position, 0UL);
     }
 
-    /// <summary>Clears the objects behind a pointer and its landing pads, but not the pointer.</summary>
+    /// <summary>
+    /// Clears the objects behind a pointer, and the landing pads of far (inter-segment) pointers, but not the pointer itself.
+    /// </summary>
     private static void EraseTarget(Segment segment, int position, int depth)
     {
         var pointer = WirePointer.Load(segment.Bytes, position);

@@ -25,7 +25,7 @@ internal readonly struct WirePointer(ulong word)
 
     public ElementSize ElementSize => (ElementSize)((uint)(word >> 32) & 7);
 
-    /// <summary>The number of elements. For inline composites, the number of words without the tag.</summary>
+    /// <summary>The number of elements. For a list of inline structs, the number of words without the tag word.</summary>
     public int ListCount => (int)(word >> 35);
 
     // Inlined, because a call would take the address of this struct and so prevent the JIT from keeping it in a register.
@@ -35,12 +35,14 @@ internal readonly struct WirePointer(ulong word)
         get => (word & 0x0000_0007_0000_0003UL) == (ListKind | ((ulong)ElementSize.Byte << 32));
     }
 
-    /// <summary>In the tag of inline composites: the number of elements.</summary>
+    /// <summary>In the tag word before a list of inline structs: the number of elements.</summary>
     public int TagCount => (int)((uint)word >> 2);
 
     public bool IsDoubleFar => (word & 4) != 0;
 
-    /// <summary>Words from the start of the segment to the landing pad.</summary>
+    /// <summary>
+    /// For a far (inter-segment) pointer: the words from the start of the target segment to the landing pad, which points to the object.
+    /// </summary>
     public int FarOffset => (int)((uint)word >> 3);
 
     public uint FarSegment => (uint)(word >> 32);

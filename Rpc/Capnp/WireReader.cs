@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// Follows pointers of received messages. Each target is checked against its segment, each read counts against the
-/// message's budget, and each pointer counts against the nesting limit.
+/// Follows pointers of received messages. Each target is checked against its segment, each read counts against the message's traversal
+/// limit, and each pointer counts against the nesting limit.
 /// </summary>
 internal static class WireReader
 {
@@ -70,7 +70,8 @@ internal static class WireReader
         var start = Visit(segment, bytes, target, Wire.WordsOfBits((long)count * bits), nesting);
         if (bits == 0)
         {
-            // Void elements have no size, so a small message could make its reader loop for very long.
+            // Charge one word for each Void element. They have no size, so a small message could otherwise make its reader loop for very
+            // long.
             segment.Arena.Charge(count);
         }
 
@@ -151,7 +152,7 @@ internal static class WireReader
         }
     }
 
-    /// <summary>Follows far pointers to an object.</summary>
+    /// <summary>Follows far (inter-segment) pointers to an object.</summary>
     /// <param name="segment">The segment of the pointer. Receives the segment of the object.</param>
     /// <param name="bytes">The array of that segment.</param>
     /// <param name="pointer">The pointer.</param>
@@ -160,7 +161,7 @@ internal static class WireReader
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static WirePointer FollowFar(ref Segment segment, ref byte[] bytes, WirePointer pointer, ref long target)
     {
-        // The call takes the addresses of copies, so the variables of the caller can stay in registers.
+        // Pass copies by reference, so that the JIT can keep the caller's own variables in registers.
         var (farSegment, farTarget) = (segment, target);
         pointer = Land(ref farSegment, pointer, ref farTarget);
         (segment, bytes, target) = (farSegment, farSegment.Bytes, farTarget);

@@ -107,7 +107,9 @@ internal static class WireUpgrade
         return moved;
     }
 
-    /// <summary>Clears the landing pad of a far pointer that is about to be overwritten.</summary>
+    /// <summary>
+    /// Clears the landing pad (the word that it points to in another segment) of a far pointer that is about to be overwritten.
+    /// </summary>
     public static void ClearPad(Segment segment, int position)
     {
         var pointer = WirePointer.Load(segment.Bytes, position);

@@ -8,7 +8,7 @@ internal sealed class ErrorList
     public void Add(CompileException fault) =>
         _errors.AddRange([.. fault.Errors.Except(_errors).Take(CompilerLimits.ErrorsMax - _errors.Count)]);
 
-    /// <summary>Runs a step, and records its error. Returns whether it had none.</summary>
+    /// <summary>Runs a step, and records its error. Returns whether the step succeeded.</summary>
     public bool Try(Action step)
     {
         if (_errors.Count == CompilerLimits.ErrorsMax)

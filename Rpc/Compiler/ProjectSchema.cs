@@ -7,8 +7,12 @@ namespace Wetware.Compiler;
 
 /// <summary>A CapnpSchema item of MSBuild. The build step and the source generator both generate its code here.</summary>
 /// <param name="FullPath">The file.</param>
-/// <param name="Namespace">Its metadata, or the root namespace of its project. Empty if the name of the file decides.</param>
-/// <param name="Access">Empty for the item of a referenced project, which has the code.</param>
+/// <param name="Namespace">
+/// The item's Namespace metadata, or the root namespace of its project. Empty if the name of the file decides.
+/// </param>
+/// <param name="Access">
+/// The accessibility of the generated types. Empty for the item of a referenced project, which already contains the generated code.
+/// </param>
 /// <param name="ImportFolders">Where imports that begin with / are looked for.</param>
 internal sealed record ProjectSchema(string FullPath, string Namespace, string Access, IReadOnlyList<string> ImportFolders)
 {

@@ -6,7 +6,7 @@ namespace Wetware.Compiler;
 
 /// <summary>Compiles schema files. This is the only part of the compiler that reads files.</summary>
 /// <param name="importFolders">Where imports that begin with / are looked for, before the standard schemas.</param>
-/// <param name="sourcePrefixes">Folders that are cut off the names of the requested files.</param>
+/// <param name="sourcePrefixes">Folder prefixes that are removed from the paths of the requested files.</param>
 /// <param name="read">Replaces <see cref="ReadFile"/>. It gets full paths.</param>
 internal sealed class SchemaCompiler(
     IReadOnlyList<string> importFolders,
@@ -45,7 +45,7 @@ internal sealed class SchemaCompiler(
         return stream is null ? null : ReadAll(stream, path, CompilerLimits.FileBytesMax);
     }
 
-    /// <summary>Replaces the keys that are full paths of compiled files by the names that these have in the request.</summary>
+    /// <summary>Converts a dictionary's keys: the full path of a compiled file becomes that file's name in the compiler's output.</summary>
     public Dictionary<string, string> ByName(IReadOnlyDictionary<string, string> byPath) =>
         byPath
             .GroupBy(entry => _files.GetValueOrDefault(entry.Key)?.Name ?? entry.Key)

@@ -5,7 +5,7 @@ namespace Wetware.Generator;
 /// <summary>The build step. MSBuild lists its items in a file, so no name of a schema passes through a shell.</summary>
 internal static class ProjectCommand
 {
-    /// <summary>Generates the code of all items, and writes the paths of the files that it has read beside the list.</summary>
+    /// <summary>Generates the code of all items, and writes the paths of the files that it has read beside the list file.</summary>
     public static void Run(string list)
     {
         var items = Array.ConvertAll(File.ReadAllLines(list), Parse);

@@ -5,7 +5,7 @@ using Wetware.Compiler;
 
 namespace Wetware.SourceGenerator;
 
-/// <summary>An additional file of the project, with the metadata of its item. Only a CapnpSchema has any.</summary>
+/// <summary>An additional file of the project, with the metadata of its item. Only a CapnpSchema item has such metadata.</summary>
 internal sealed record InputFile(AdditionalText Text, string Namespace, string Access, string ImportPath, string ProjectFolder)
 {
     public string FullPath => Path.GetFullPath(Text.Path);
@@ -28,7 +28,10 @@ internal sealed record InputFile(AdditionalText Text, string Namespace, string A
         string Metadata(string name) => options.TryGetValue("build_metadata.AdditionalFiles." + name, out var value) ? value : "";
     }
 
-    /// <summary>A schema as the editor has it. Other files are embedded, and need not be text.</summary>
+    /// <summary>
+    /// The file's content. A schema comes from the editor, with unsaved changes. Any other file is read from the disk, because a schema
+    /// embeds it and it need not be text.
+    /// </summary>
     public byte[]? Read(CancellationToken cancellationToken) =>
         !IsRequested && !Text.Path.EndsWith(".capnp", StringComparison.Ordinal) ? SchemaCompiler.ReadFile(Text.Path)
         : Text.GetText(cancellationToken) is { } text ? Encoding.UTF8.GetBytes(text.ToString())

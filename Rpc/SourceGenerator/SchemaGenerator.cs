@@ -7,7 +7,9 @@ using Wetware.Compiler.Request;
 
 namespace Wetware.SourceGenerator;
 
-/// <summary>Generates the C# of a project's Cap'n Proto schemas inside the compiler. A change of C# does not run it again.</summary>
+/// <summary>
+/// Generates the C# of a project's Cap'n Proto schemas inside the compiler. Editing C# code does not make the generator run again.
+/// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class SchemaGenerator : IIncrementalGenerator
 {

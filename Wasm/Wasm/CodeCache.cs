@@ -5,11 +5,12 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm;
 
 /// <summary>
-/// Keeps machine code in a folder, for this process and for others. The code runs without a sandbox around it, so the folder is used only
-/// if no other user can write to it, and a file only if its SHA-256 is right. Safe for concurrent use, also by several processes.
+/// Keeps the compiled native code of modules in a folder, for this process and for others. The code runs without a sandbox around it, so
+/// the folder is used only if no other user can write to it, and a file only if its SHA-256 is right. Safe for concurrent use, also by
+/// several processes.
 /// </summary>
 /// <param name="folder">The folder. It is created at the first use.</param>
-/// <param name="bytesMax">Bytes of all files. Beyond it, the least recently used ones are removed.</param>
+/// <param name="bytesMax">Bytes of all files. Above this size, the least recently used files are removed.</param>
 /// <param name="warn">Receives the reason why a file or the folder was not used. The caller then compiles as without a cache.</param>
 public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn = null)
 {

@@ -12,7 +12,7 @@ public sealed record CompileOptions
     public ModuleLimits Limits { get; init; } = ModuleLimits.Default;
 
     /// <summary>
-    /// Whether the code counts its executed instructions against <see cref="StoreOptions.Fuel"/>. The count is the same on every machine.
+    /// Whether the code counts its executed instructions against <see cref="StoreOptions.Fuel"/>. The count is the same on every host.
     /// </summary>
     public bool Fuel { get; init; }
 
@@ -26,14 +26,15 @@ public sealed record CompileOptions
     public int ExpectedInstances { get; init; }
 
     /// <summary>
-    /// Whether the managed engine first compiles a function without optimisation, and again when it is hot. A program then starts sooner,
-    /// but its first calls need more stack, and the code stays until the process ends. Large functions are also compiled only at their
-    /// first call, and the guest cannot be stopped meanwhile. So this is for a process with one program.
+    /// Whether the managed engine (which compiles to IL) first compiles a function without optimisation, and again when it is hot. A
+    /// program then starts sooner, but its first calls need more stack, and the code stays until the process ends. Large functions are also
+    /// compiled only at their first call, and the guest cannot be stopped meanwhile. So use this only in a process that runs a single
+    /// program.
     /// </summary>
     public bool Tiered { get; init; }
 
     /// <summary>
-    /// The cache in which an engine keeps machine code for later processes; null for none. The managed engine does not use it.
+    /// The cache in which an engine keeps native code for later processes; null for none. The managed engine does not use it.
     /// </summary>
     public CodeCache? Cache { get; init; }
 

@@ -45,7 +45,7 @@ public sealed class CompiledModule : IModule
 
     internal ModuleCode Code => _code;
 
-    /// <summary>The initial content of the memory, which instances map. Created for the first instance.</summary>
+    /// <summary>The initial content of the memory, which instances map copy-on-write. Created for the first instance.</summary>
     internal MemoryImage? Image => _image.Value;
 
     /// <summary>Decodes, validates and compiles a module.</summary>
@@ -105,7 +105,10 @@ public sealed class CompiledModule : IModule
     internal int OffsetOf(int function) =>
         function >= Definition.ImportedFunctions ? Definition.Origin(Definition.Bodies[function - Definition.ImportedFunctions].Offset) : 0;
 
-    /// <summary>Decodes and validates. If it meets a legacy try, it replaces the bytes by their translation and starts again.</summary>
+    /// <summary>
+    /// Decodes and validates. If the module uses legacy exception handling (try, catch), replaces the bytes by their translation to
+    /// try_table, and starts again.
+    /// </summary>
     private static ModuleDefinition Read(ref ReadOnlyMemory<byte> bytes, ModuleLimits limits, Deadline deadline)
     {
         var definition = ModuleDecoder.Decode(bytes, limits);

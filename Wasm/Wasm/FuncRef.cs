@@ -11,7 +11,9 @@ public sealed class FuncRef
     /// <summary>The first argument of the code; keeps the code's assembly alive.</summary>
     internal readonly InstanceContext Context;
 
-    /// <summary><see cref="FunctionType.Key"/>, copied here to save an indirection per call.</summary>
+    /// <summary>
+    /// <see cref="FunctionType.Key"/>, the number by which indirect calls compare types, copied here to save an indirection per call.
+    /// </summary>
     internal readonly long Key;
 
     internal FuncRef(nint code, InstanceContext context, FunctionType type)

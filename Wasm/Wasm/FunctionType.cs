@@ -28,7 +28,7 @@ public sealed class FunctionType : IEquatable<FunctionType>
 
     /// <summary>
     /// A number that is equal for equal types. Invariant: only equal types share a key that is not negative, so an indirect call compares
-    /// one number. Longer types, and those with exceptions, have the key -1 and are compared type by type.
+    /// one number. Types with more than 19 parameters and results, or with an exnref, have the key -1 and are compared type by type.
     /// </summary>
     internal long Key { get; }
 

@@ -4,7 +4,10 @@ using Wetware.Core;
 
 namespace Wetware.Wasm;
 
-/// <summary>A global variable. Numbers are in 16 bytes whose address emitted code uses. References are in a field.</summary>
+/// <summary>
+/// A global variable. A numeric value is stored in a 16-byte slot, which emitted code accesses by address. A reference is stored in a
+/// field.
+/// </summary>
 public sealed unsafe class Global
 {
     internal const int SlotBytes = 16;

@@ -4,8 +4,9 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm;
 
 /// <summary>
-/// A stack budget that guests of the managed engine share. Every garbage collection pauses the process while it walks all their frames.
-/// When the budget is exceeded, the guest with the deepest stack is stopped, so that it cannot starve the others. Safe for concurrent use.
+/// A stack budget that all guests (running WebAssembly programs) of the managed engine, which compiles to IL, share. Every garbage
+/// collection pauses the process while it walks all their frames. When the budget is exceeded, the guest with the deepest stack is stopped,
+/// so that it cannot starve the others. Safe for concurrent use.
 /// </summary>
 public sealed class GuestStacks
 {
@@ -18,7 +19,9 @@ public sealed class GuestStacks
     /// <summary>The default budget, for stores whose options do not set one.</summary>
     internal static GuestStacks Common { get; } = new();
 
-    /// <summary>Records the new size of a store's share. This may evict stores, including that store itself.</summary>
+    /// <summary>
+    /// Records the new size of a store's share. This may stop (evict) the stores with the deepest stacks, including that store itself.
+    /// </summary>
     internal void Resize(StackShare share)
     {
         lock (_lock)

@@ -34,8 +34,9 @@ public static unsafe class GuestThread
 
     /// <summary>
     /// Enlarges the futex table of the process, so that waking a thread stays fast beside thousands of waiting guests. From Linux 6.17 on,
-    /// that table has four slots for each processor, and every wake-up searches a slot. Other systems need nothing. The change affects the
-    /// whole process, so the library never makes it by itself. The call can block for some tens of milliseconds.
+    /// that table has four slots for each processor, and every wake-up searches the waiters of one slot. On other systems, this does
+    /// nothing. The change affects the whole process, so the library never makes it by itself. The call can block for some tens of
+    /// milliseconds.
     /// </summary>
     public static void GrowFutexTable() => HostThread.GrowFutexTable();
 

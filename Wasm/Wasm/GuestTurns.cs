@@ -6,8 +6,8 @@ namespace Wetware.Wasm;
 
 /// <summary>
 /// A time-slice scheduler that lets only a few guests run at a time. Hundreds of runnable guest threads would stall the process, because
-/// its other threads share runtime locks with them. Guests that have just started or waited have their own queue, so they do not wait
-/// behind CPU-bound guests. Safe for concurrent use.
+/// its other threads share runtime locks with them. Guests that have just started or have just finished waiting have their own queue, so
+/// they do not wait behind CPU-bound guests. Safe for concurrent use.
 /// </summary>
 /// <param name="count">The guests of each queue that run at a time, such as the number of processors.</param>
 public sealed class GuestTurns(int count)
@@ -118,8 +118,8 @@ public sealed class GuestTurns(int count)
     }
 
     /// <summary>
-    /// Preempts the guests whose time slices are over. The next guest starts at once, so one that is blocked in the host delays no other.
-    /// The preempted guest waits when it reaches its next check.
+    /// Preempts the guests whose time slices are over. The next guest starts at once, so a guest that is blocked in a host function delays
+    /// no other. The preempted guest waits when it reaches its next check.
     /// </summary>
     private bool Tick()
     {

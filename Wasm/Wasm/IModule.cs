@@ -14,7 +14,9 @@ public interface IModule
 
     /// <summary>Creates an instance, which lives as long as its store, and runs the module's start function.</summary>
     /// <param name="store">Limits and stops the instance.</param>
-    /// <param name="imports">Every engine links host functions over numbers. The managed engine links all kinds of imports.</param>
+    /// <param name="imports">
+    /// Every engine supports host functions with numeric parameters and results. The managed (IL) engine supports all kinds of imports.
+    /// </param>
     /// <exception cref="LinkException">An import is missing or of another type, or a limit is reached.</exception>
     /// <exception cref="TrapException">A segment does not fit, or the start function trapped.</exception>
     IInstance Instantiate(Store store, Imports imports);

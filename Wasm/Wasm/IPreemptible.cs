@@ -1,6 +1,6 @@
 namespace Wetware.Wasm;
 
-/// <summary>What <see cref="GuestTurns"/> needs of a store.</summary>
+/// <summary>A store (a group of running instances) as the time-slice scheduler <see cref="GuestTurns"/> sees it.</summary>
 internal interface IPreemptible
 {
     CancellationToken Stopping { get; }

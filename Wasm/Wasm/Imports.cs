@@ -11,7 +11,9 @@ public sealed class Imports
 {
     private readonly Dictionary<(string Module, string Name), object> _items = [];
 
-    /// <summary>The WASI options. Only a component uses them, because it runs with Wasmtime's own WASI implementation.</summary>
+    /// <summary>
+    /// The WASI options. Only a WebAssembly component uses them, because it runs with Wasmtime's own WASI implementation.
+    /// </summary>
     internal object? WasiOptions { get; set; }
 
     /// <summary>Offers a host function.</summary>

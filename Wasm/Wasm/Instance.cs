@@ -134,7 +134,9 @@ public sealed class Instance : IInstance
 
     internal void DropData(int index) => (_dataDropped ??= new bool[Module.Definition.Data.Count])[index] = true;
 
-    /// <summary>Marks all active segments as dropped, because instantiation has copied them or its image contained them.</summary>
+    /// <summary>
+    /// Marks all active data segments as dropped, as the specification requires once instantiation has put them into the memory.
+    /// </summary>
     internal void DropActiveData() => _isActiveDataDropped = true;
 
     internal object?[] ElementSegment(int index)

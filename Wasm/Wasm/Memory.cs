@@ -43,7 +43,7 @@ public sealed unsafe class Memory : IDisposable
 
     internal byte* Base => _range.Base;
 
-    /// <summary>Sets the initial content to an image.</summary>
+    /// <summary>Sets the initial content by mapping the module's data segments copy-on-write.</summary>
     internal void Place(MemoryImage image) => _range.Place(image);
 
     /// <summary>The bytes from <paramref name="address"/> on. The range is checked.</summary>
@@ -70,7 +70,7 @@ public sealed unsafe class Memory : IDisposable
     }
 
     /// <summary>
-    /// Grows by <paramref name="delta"/> pages. Returns the previous size, or -1 if a limit or the machine does not allow it.
+    /// Grows by <paramref name="delta"/> pages. Returns the previous size, or -1 if a limit or the operating system does not allow it.
     /// </summary>
     internal int Grow(uint delta)
     {

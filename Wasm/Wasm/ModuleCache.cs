@@ -13,7 +13,7 @@ public sealed class ModuleCache
     private readonly Lock _lock = new();
     private readonly LruCache<string, IModule> _modules;
 
-    // The result is null if the compilation has failed.
+    // The compilations in progress, by key. A task's result is null if its compilation failed.
     private readonly Dictionary<string, TaskCompletionSource<IModule?>> _compiling = new(StringComparer.Ordinal);
     private long _compilations;
 

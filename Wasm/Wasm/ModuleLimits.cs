@@ -15,15 +15,21 @@ public sealed record ModuleLimits
     internal const int MemoriesMax = 8;
 
     /// <summary>
-    /// The maximum number of values in an exception in the managed engine. They are on the heap, and each local can keep an exception
-    /// alive.
+    /// The maximum number of values in an exception in the managed engine, which compiles to IL. They are on the heap, and each local can
+    /// keep an exception alive.
     /// </summary>
     internal const int TagParametersMax = 16;
 
-    /// <summary>Locals of all functions. Four bytes can declare 50,000, and large programs have less than a million.</summary>
+    /// <summary>
+    /// The maximum number of locals in all functions together. Four bytes of a module can declare 50,000, and large programs have less than
+    /// a million.
+    /// </summary>
     internal const int ModuleLocalsMax = 16_000_000;
 
-    /// <summary>Blocks and handlers of a function with legacy exceptions. Each takes about 100 bytes during its translation.</summary>
+    /// <summary>
+    /// The maximum number of blocks and handlers in a function with legacy exceptions (try and catch, which are translated to try_table).
+    /// Each takes about 100 bytes during its translation.
+    /// </summary>
     internal const int LegacyBlocksMax = 200_000;
 
     /// <summary>Bytes that the translation of legacy exceptions may add. A try takes about 40.</summary>
@@ -35,7 +41,9 @@ public sealed record ModuleLimits
     /// </summary>
     internal const int LegacyTypeBytesMax = 256 << 10;
 
-    /// <summary>Components inside components with legacy exceptions. The translation takes stack for each.</summary>
+    /// <summary>
+    /// The deepest nesting of components whose legacy exceptions are translated. The translation recurses for each level.
+    /// </summary>
     internal const int LegacyComponentDepthMax = 32;
 
     /// <summary>The default limits.</summary>
@@ -56,35 +64,38 @@ public sealed record ModuleLimits
     /// <summary>Exports of a module, of all kinds.</summary>
     public int ExportsMax { get; init; } = 100_000;
 
-    /// <summary>Globals of a module, including imports, and as many tags. Each takes 16 bytes per instance.</summary>
+    /// <summary>
+    /// The maximum number of globals of a module, including imports. The same limit applies to exception tags. Each global takes 16 bytes
+    /// per instance.
+    /// </summary>
     public int GlobalsMax { get; init; } = 100_000;
 
     /// <summary>Tables of a module, including imports.</summary>
     public int TablesMax { get; init; } = 100;
 
-    /// <summary>Element segments and data segments of a module, each.</summary>
+    /// <summary>The maximum number of element segments of a module, and separately of its data segments.</summary>
     public int SegmentsMax { get; init; } = 100_000;
 
     /// <summary>Elements of all element segments together. Each instance may allocate memory for them.</summary>
     public int SegmentElementsMax { get; init; } = 10_000_000;
 
     /// <summary>
-    /// Locals of a function, including parameters. They take stack space, so the stack's head-room depends on this limit.
+    /// Locals of a function, including parameters. They take stack space, so the spare stack below a guest's limit depends on this value.
     /// </summary>
     public int LocalsMax { get; init; } = 50_000;
 
-    /// <summary>Parameters of a function type, and results.</summary>
+    /// <summary>The maximum number of parameters of a function type, and separately of its results.</summary>
     public int ParametersMax { get; init; } = 1_000;
 
     /// <summary>Bytes of one function's body. The JIT's time for a function depends on it.</summary>
     public int BodyBytesMax { get; init; } = 8 << 20;
 
-    /// <summary>Blocks inside blocks.</summary>
+    /// <summary>The deepest nesting of blocks.</summary>
     public int NestingMax { get; init; } = 10_000;
 
     /// <summary>
-    /// Operands of a function at any time. Each may need an IL local for each of the seven types, of which IL allows 65,535, and a place in
-    /// the frame. A call of two bytes can return a thousand.
+    /// The maximum height of a function's operand stack. Each operand may need stack space and an IL local for each of the seven types, and
+    /// IL allows 65,535 locals. A call of two bytes can push a thousand operands.
     /// </summary>
     public int OperandsMax { get; init; } = 2_000;
 
@@ -108,7 +119,7 @@ public sealed record ModuleLimits
         Invariant.Check(ModuleBytesMax > 0 && BodyBytesMax > 0 && CompileTimeMax > TimeSpan.Zero);
         Invariant.Check(TypesMax >= 0 && FunctionsMax >= 0 && ImportsMax >= 0 && ExportsMax >= 0 && GlobalsMax >= 0);
         Invariant.Check(TablesMax >= 0 && SegmentsMax >= 0 && SegmentElementsMax >= 0 && BranchTargetsMax >= 0 && NestingMax > 0);
-        // A method that the base library's reflection emits has at most 65,535 locals.
+        // A method that is emitted with System.Reflection.Emit has at most 65,535 locals.
         Invariant.Check(OperandsMax is > 0 and <= 2_000);
         Invariant.Check(LocalsMax is >= 0 and <= 50_000 && ParametersMax is >= 0 and <= 1_000);
     }

@@ -9,14 +9,14 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm;
 
 /// <summary>
-/// A group of instances that can be linked, with common limits. One thread at a time can run guests of a store. Any thread can call <see
-/// cref="Interrupt"/>.
+/// A group of instances that can be linked, with common limits. A guest is the WebAssembly code that runs in them. One thread at a time can
+/// run guests of a store. Any thread can call <see cref="Interrupt"/>.
 /// </summary>
 public sealed unsafe class Store : IDisposable, IPreemptible
 {
     private const int ResultSlots = 16;
 
-    // A call whose stack position differs from the last one's by more than this many bytes gets a new limit.
+    // A call whose stack position differs from the last one's by more than this many bytes gets a newly computed stack limit.
     private const int DriftBytes = 2 << 10;
 
     private readonly Lock _lock = new();
@@ -69,7 +69,9 @@ public sealed unsafe class Store : IDisposable, IPreemptible
     /// <summary>The id of the child process in which a component of the store runs now; 0 for none. Any thread can read it.</summary>
     public int ChildProcessId { get; internal set; }
 
-    /// <summary>Makes the guests of another engine call <see cref="Yield"/>.</summary>
+    /// <summary>
+    /// Called on preemption. An engine other than the managed (IL) one sets it, to make its guests call <see cref="Yield"/>.
+    /// </summary>
     internal Action? Preempting { get; set; }
 
     internal Fuel Fuel { get; }
@@ -127,7 +129,7 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         }
     }
 
-    /// <summary>Charges the work of a host function, before it is done.</summary>
+    /// <summary>Subtracts the cost of a host function's work from the fuel (the instruction budget), before the work is done.</summary>
     /// <exception cref="TrapException">The fuel is not enough.</exception>
     internal void Burn(long cost)
     {
@@ -148,7 +150,8 @@ public sealed unsafe class Store : IDisposable, IPreemptible
             throw new LinkException(LimitText.Named(nameof(StoreOptions.InstancesMax), Options.InstancesMax));
         }
 
-        // Take no mappings, but throw if the budget is used up: even an instance without a memory can occupy a thread.
+        // Reserve no memory mappings, but throw if the process's budget of them is used up: even an instance without a memory can occupy a
+        // thread.
         MappingBudget.Process.Take(0);
         Instances++;
     }
@@ -261,7 +264,9 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         }
     }
 
-    /// <summary>The trap for a stopped guest. By default, it was waiting for a host function.</summary>
+    /// <summary>
+    /// The trap for a stopped guest. The default arguments describe a guest that was stopped while it waited in a host function.
+    /// </summary>
     internal TrapException StoppedTrap(int function = -1, string name = "the program", int offset = 0)
     {
         Invariant.Check(_interrupt != 0);

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Wasm;
 
-/// <summary>The limits that the guests of a store share.</summary>
+/// <summary>The limits that all WebAssembly instances (guests) in one store share.</summary>
 public sealed record StoreOptions
 {
     /// <summary>The default options.</summary>
@@ -18,7 +18,7 @@ public sealed record StoreOptions
     /// </summary>
     public uint TableElementsMax { get; init; } = 10_000_000;
 
-    /// <summary>Instances in the store.</summary>
+    /// <summary>The maximum number of instances in the store.</summary>
     public int InstancesMax { get; init; } = 100;
 
     /// <summary>
@@ -45,7 +45,7 @@ public sealed record StoreOptions
     /// <summary>The scheduler whose time slices the store shares with others; null to run without one.</summary>
     public GuestTurns? Turns { get; init; }
 
-    /// <summary>The stack budget that a store of the managed engine shares with others; null for the process's default.</summary>
+    /// <summary>The stack budget that a store of the managed (IL) engine shares with others; null for the process's default.</summary>
     public GuestStacks? Stacks { get; init; }
 
     internal void Validate()

@@ -47,7 +47,10 @@ public sealed class TrapException : Exception
     /// <summary>The guest exception that this trap carries; null for a real trap, which no guest can catch.</summary>
     internal Thrown? Thrown { get; init; }
 
-    /// <summary>The stack trace. If the JIT replaced the last call by a jump, it lacks the frame of the function itself.</summary>
+    /// <summary>
+    /// The stack trace. If the JIT replaced the last call by a jump, the .NET trace omits the function that trapped, so its name is
+    /// inserted.
+    /// </summary>
     private List<string> Trace()
     {
         var names = GuestTrace.Names(InnerException ?? this);

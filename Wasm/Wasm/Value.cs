@@ -24,10 +24,10 @@ public readonly struct Value
     /// <summary>An i64.</summary>
     public static Value From(long value) => new(ValType.I64, Vector128.CreateScalar((ulong)value), null);
 
-    /// <summary>An f32, bit by bit.</summary>
+    /// <summary>An f32, with its exact bits.</summary>
     public static Value From(float value) => new(ValType.F32, Vector128.CreateScalar((ulong)BitConverter.SingleToUInt32Bits(value)), null);
 
-    /// <summary>An f64, bit by bit.</summary>
+    /// <summary>An f64, with its exact bits.</summary>
     public static Value From(double value) => new(ValType.F64, Vector128.CreateScalar(BitConverter.DoubleToUInt64Bits(value)), null);
 
     /// <summary>A v128.</summary>
@@ -44,7 +44,7 @@ public readonly struct Value
     /// <summary>Creates an f32 from its bits. A conversion to float could change a signalling NaN.</summary>
     public static Value FromF32Bits(uint bits) => new(ValType.F32, Vector128.CreateScalar((ulong)bits), null);
 
-    /// <summary>The bits of an f64.</summary>
+    /// <summary>Creates an f64 from its bits.</summary>
     public static Value FromF64Bits(ulong bits) => new(ValType.F64, Vector128.CreateScalar(bits), null);
 
     /// <summary>The value as an i32. For other types, its low bits.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>The entry of a <see cref="ChildProgram"/>.</summary>
+/// <summary>The entry point of the child process that <see cref="ChildProgram"/> starts.</summary>
 internal static class ChildMain
 {
     /// <summary>With the parent's process id as its argument, the child runs a component. Otherwise it is a compiler.</summary>

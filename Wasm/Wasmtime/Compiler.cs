@@ -79,7 +79,7 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
         return copy;
     }
 
-    /// <summary>Loads compiled code into an engine with another size of stack. The caller owns the result.</summary>
+    /// <summary>Loads compiled code into an engine with another stack size. The caller owns the result.</summary>
     public nint Copy(nint compiled, EngineSettings settings)
     {
         Faults.ThrowIfUnlinked(serialize(compiled, out var code));

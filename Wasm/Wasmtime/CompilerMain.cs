@@ -8,7 +8,7 @@ namespace Wetware.Wasmtime;
 internal static class CompilerMain
 {
     // This nice value gives the compiler a third of the scheduling weight of an ordinary thread. With much less, programs would not start
-    // at all on a busy machine.
+    // at all on a busy host.
     private const int Niceness = 5;
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Wetware.Wasmtime;
 
 /// <summary>
 /// A child process that compiles, because nothing else stops Wasmtime's compiler or bounds its memory. One child is kept for a while, for
-/// the next module. It ends with its standard input, and so with its parent.
+/// the next module. The child exits when its standard input closes, which also happens when its parent exits.
 /// </summary>
 internal sealed class CompilerProcess : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class CompilerProcess : IDisposable
     private const int CheckMilliseconds = 25;
     private const int IdleMilliseconds = 5_000;
 
-    // A child that has become larger is not used again, because its memory would count against the next module.
+    // A child whose memory has grown beyond this is not used again, because its memory would count against the next module.
     private const long IdleBytesMax = 128 << 20;
 
     private static readonly ITimer s_retirement = Guard.Unowned.CreateTimer(TimeProvider.System, static () =>
@@ -116,7 +116,7 @@ internal sealed class CompilerProcess : IDisposable
         }
     }
 
-    /// <summary>Zero if the child has ended.</summary>
+    /// <summary>The child's memory and processor time; zeros if it has ended.</summary>
     private (long Bytes, TimeSpan Time) Usage()
     {
         try

@@ -1,6 +1,9 @@
 namespace Wetware.Wasmtime;
 
-/// <summary>The kinds of frames that the process of a component sends. A frame has its kind, a length of 16 bits, and bytes.</summary>
+/// <summary>
+/// The kinds of frames that the child process, which runs a WebAssembly component, sends to its parent. A frame has its kind, a length of
+/// 16 bits, and bytes.
+/// </summary>
 internal enum ComponentEvent
 {
     Output,

@@ -8,7 +8,8 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Runs a component in a child process, because nothing else interrupts the waits of Wasmtime's WASI or bounds its handles.
+/// Runs a component in a child process, because only ending a process can interrupt a wait in Wasmtime's WASI, or bound the handles that it
+/// opens.
 /// </summary>
 internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstance
 {

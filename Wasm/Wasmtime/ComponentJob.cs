@@ -3,7 +3,10 @@ using Wetware.Wasm.Wasi;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>What the process of a component reads first. The rest of its standard input belongs to the component.</summary>
+/// <summary>
+/// What the child process that runs a WebAssembly component reads first from its standard input. The rest of its standard input belongs to
+/// the component.
+/// </summary>
 internal sealed record ComponentJob(byte[] Code, EngineSettings Settings, StoreOptions Limits, WasiOptions Wasi)
 {
     public static ComponentJob Read(BinaryReader reader)

@@ -9,7 +9,8 @@ using Wetware.Wasmtime.Interop;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// The child process of a <see cref="ComponentInstance"/>, with Wasmtime's WASI preview 2 and no network. Its end releases everything.
+/// The child process of a <see cref="ComponentInstance"/>, with Wasmtime's WASI preview 2 and no network. When the process exits, all of
+/// the component's resources are released.
 /// </summary>
 internal static unsafe class ComponentMain
 {

@@ -4,7 +4,9 @@ using Wetware.Wasmtime.Interop;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>A compiled component of the world <c>wasi:cli/command</c>. To its host, it is a program like those of preview 1.</summary>
+/// <summary>
+/// A compiled component of the world <c>wasi:cli/command</c>. Its caller runs it like a WASI preview 1 module, through <c>_start</c>.
+/// </summary>
 internal sealed class ComponentModule : IModule
 {
     public const string Entry = "_start";

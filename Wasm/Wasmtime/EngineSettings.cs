@@ -23,7 +23,9 @@ internal sealed record EngineSettings(bool Fuel, bool Version3, bool UsesImages,
     public static EngineSettings Read(BinaryReader reader) =>
         new(reader.ReadBoolean(), reader.ReadBoolean(), reader.ReadBoolean(), reader.ReadInt32());
 
-    /// <summary>For a child process, which needs no pool.</summary>
+    /// <summary>
+    /// Serializes the settings for a child process. The size of the instance pool is left out, because the child needs none.
+    /// </summary>
     public void Write(BinaryWriter writer)
     {
         writer.Write(Fuel);

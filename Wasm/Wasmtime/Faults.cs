@@ -4,7 +4,7 @@ using Wetware.Wasmtime.Interop;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>Converts the errors and traps of the library to exceptions, and deletes them.</summary>
+/// <summary>Converts the errors and traps of the native Wasmtime library to exceptions, and deletes them.</summary>
 internal static unsafe class Faults
 {
     // A message can quote names from a module, which can have any length.

@@ -4,8 +4,8 @@ using Wetware.Wasmtime.Interop;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Interrupts a running guest through Wasmtime's epochs. No timer advances the engine's epoch. It advances only to stop or preempt a guest,
-/// and every running guest of the engine then checks whether it is the target.
+/// Interrupts a running guest through Wasmtime's epoch, a counter that guest code checks. No timer advances the engine's epoch. It advances
+/// only to stop or preempt a guest, and every running guest of the engine then checks whether it is the target.
 /// </summary>
 internal sealed class Interrupter(nint engine)
 {

@@ -4,7 +4,10 @@ using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>How many memories and tables a module defines. Wasmtime limits each alone, so a store's limit is divided among them.</summary>
+/// <summary>
+/// How many memories and tables a module defines. Wasmtime limits each memory and table separately, so a store's limit is divided among
+/// them.
+/// </summary>
 internal readonly record struct Outline(int Memories, int Tables, bool HasHeap)
 {
     private const byte ArrayType = 0x5e;
@@ -58,7 +61,7 @@ internal readonly record struct Outline(int Memories, int Tables, bool HasHeap)
         return outline;
     }
 
-    /// <summary>The memory mappings of an instance.</summary>
+    /// <summary>The number of memory mappings (mmap regions) that an instance needs.</summary>
     public int Mappings(bool usesImages) =>
         (Math.Max(Memories, 1) * (MappingBudget.PerMemory + (usesImages ? MappingBudget.PerImage : 0)))
         + (HasHeap ? MappingBudget.PerMemory : 0);

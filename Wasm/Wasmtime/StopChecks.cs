@@ -2,7 +2,10 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>Adds an empty loop at each of the <see cref="StopPoints"/> of a valid module. Wasmtime checks for a stop there.</summary>
+/// <summary>
+/// Adds an empty loop at each of the <see cref="StopPoints"/> of a valid module. Wasmtime checks at every loop whether the guest must stop,
+/// so this adds a check there.
+/// </summary>
 internal static class StopChecks
 {
     private const byte CodeSection = 10;

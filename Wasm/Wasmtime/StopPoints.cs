@@ -4,19 +4,20 @@ using Wetware.Wasm.Binary;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Finds where a function needs extra checks for a stop. Wasmtime checks at function entries and loops, but returning from a deep recursion
-/// passes neither. So this limits the length of each path from a call to the next check. It reads valid WebAssembly 3.0 code.
+/// Finds where a function needs extra checks of whether the host has stopped the guest. Wasmtime checks at function entries and loops, but
+/// returning from a deep recursion passes neither. So this limits the length of each path from a call to the next check. It reads valid
+/// WebAssembly 3.0 code.
 /// </summary>
 internal ref struct StopPoints(ReadOnlySpan<byte> code, int offset)
 {
     // The most instructions between a call and the next check. Returning through the 65,536 frames of the default stack then takes at most
-    // 17 million.
+    // 17 million instructions.
     private const int Distance = 256;
 
     // The value of the distance on a path that has made no call since its last check.
     private const int Checked = -1;
 
-    // For each open block, the longest distance with which a branch leaves it, or its other arm starts.
+    // For each open block, the longest distance (instructions since a call) at any branch to its end, or at the start of its else arm.
     private readonly List<int> _labels = [Checked];
     private ByteReader _reader = new(code, offset);
     private int _distance = Checked;

@@ -5,8 +5,8 @@ using Wetware.Wasmtime.Interop;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// Compiles WebAssembly 3.0 to machine code with Wasmtime. The native library is loaded at the first use. The compiler runs in a
-/// child process with a low priority, which is killed when it exceeds a limit or is cancelled. A component of the world
+/// Compiles WebAssembly 3.0 to machine code with Wasmtime. The native library is loaded at the first use. The compiler runs in a child
+/// process with a low priority, which is killed when it exceeds a limit or the compilation is cancelled. A component of the world
 /// <c>wasi:cli/command</c> compiles to a module with <c>_start</c>, which runs it in a child process.
 /// </summary>
 public sealed class WasmtimeEngine : IEngine
@@ -21,8 +21,9 @@ public sealed class WasmtimeEngine : IEngine
     public bool CompilesInProcess { get; init; }
 
     /// <summary>
-    /// The size of Wasmtime's pool of instances, up to 4,096; 0 for none. A pool makes new instances faster. It refuses more live ones, and
-    /// modules with several memories or tables. Each slot reserves 4 GiB of addresses for the life of the process.
+    /// The size of Wasmtime's pool of instances, up to 4,096; 0 for none. A pool makes new instances faster. With a pool, instantiation
+    /// fails when all slots are in use, and for modules with several memories or tables. Each slot reserves 4 GiB of addresses for the life
+    /// of the process.
     /// </summary>
     public int PooledInstances
     {

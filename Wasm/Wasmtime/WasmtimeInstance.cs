@@ -12,7 +12,8 @@ using Wetware.Wasmtime.Interop;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// An instance with a native store of its own, which follows the limits, the fuel and the stop of its <see cref="Store"/>.
+/// An instance with a native Wasmtime store of its own. That store mirrors the limits, the instruction budget (fuel) and the stop signal of
+/// the instance's <see cref="Store"/>.
 /// </summary>
 internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
 {
@@ -33,7 +34,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
     private Tagged _memory;
     private byte* _base;
 
-    // Negative after guest code has run, because the memory may have grown or moved.
+    // The cached size of the memory. Negative after guest code has run, because the memory may have grown or moved.
     private long _length = -1;
 
     // An exception from a host function cannot unwind native frames. It is kept here while a trap unwinds the guest.
@@ -224,7 +225,10 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
         return outer;
     }
 
-    /// <summary>Throws what ended the guest. Returns the message of an error that has no exception of its own.</summary>
+    /// <summary>
+    /// Called when a native call returns. Throws the trap or host exception that ended the guest, if any. For any other error, returns its
+    /// message.
+    /// </summary>
     private string? Leave(WasmtimeInstance? outer, nint error, nint trap)
     {
         Invariant.Check(s_running == this);

@@ -82,7 +82,9 @@ internal sealed unsafe class WasmtimeModule : IModule
             _ => throw new LinkException($"incompatible import type: {import.Kind} {import.Module}.{import.Name}"),
         };
 
-    /// <summary>Defines each imported function once for all instances. Its number selects the delegate of the running instance.</summary>
+    /// <summary>
+    /// Defines each imported function once for all instances. At a call, the import's number selects the delegate of the running instance.
+    /// </summary>
     private static Linked Link(nint module, EngineSettings settings, long bytes)
     {
         GC.AddMemoryPressure(bytes);

@@ -1,6 +1,6 @@
 namespace Wetware.Capnp.Dynamic;
 
-/// <summary>An applied annotation.</summary>
+/// <summary>One use of an annotation in a schema.</summary>
 /// <param name="Id">The id of its declaration.</param>
 /// <param name="Value">Its value.</param>
 public readonly record struct AnnotationSchema(ulong Id, Schema.Value.Reader Value)

@@ -1,6 +1,6 @@
 namespace Wetware.Capnp.Dynamic;
 
-/// <summary>The types that the parameters of a generic declaration and its enclosing declarations are bound to.</summary>
+/// <summary>A brand, in Cap'n Proto's terms: the type arguments of a generic declaration and of its enclosing declarations.</summary>
 public sealed class Brand
 {
     private readonly Dictionary<ulong, TypeSchema?[]?> _scopes;
@@ -30,7 +30,9 @@ public sealed class Brand
         return new Brand(scopes);
     }
 
-    /// <summary>Replaces the parameters of the context by their types.</summary>
+    /// <summary>
+    /// Returns this brand with each type parameter in its arguments replaced by the type that <c>context</c> binds it to.
+    /// </summary>
     internal Brand Resolve(Brand context)
     {
         if (_scopes.Count == 0 || context._scopes.Count == 0)

@@ -27,7 +27,7 @@ internal sealed class CodecBudget(long bytesMax)
 
     public static SchemaException TooLong(string subject, long bytesMax) => new($"{subject} would be longer than {bytesMax} bytes");
 
-    /// <summary>The budget for reading text into a root.</summary>
+    /// <summary>Creates the budget for parsing a text into a root struct.</summary>
     public static CodecBudget ForReading(int textLength, StructSchema root, long bytesMax)
     {
         var budget = new CodecBudget(bytesMax);

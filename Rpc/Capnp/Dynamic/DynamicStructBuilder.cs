@@ -13,7 +13,7 @@ public readonly struct DynamicStructBuilder
     public DynamicStructBuilder(StructSchema schema, StructBuilder raw)
         : this(schema, Brand.Empty, raw) { }
 
-    /// <summary>Views a struct as a generic type.</summary>
+    /// <summary>Views a struct as a generic type, with the type arguments in <c>brand</c>.</summary>
     public DynamicStructBuilder(StructSchema schema, Brand brand, StructBuilder raw)
     {
         ArgumentNullException.ThrowIfNull(schema);
@@ -76,7 +76,7 @@ public readonly struct DynamicStructBuilder
         }
     }
 
-    /// <summary>The pointer of a field, to set or init.</summary>
+    /// <summary>The pointer of a field, through which the caller sets or creates the field's object.</summary>
     public PointerBuilder GetPointer(FieldSchema field)
     {
         Select(field);

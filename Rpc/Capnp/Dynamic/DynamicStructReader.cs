@@ -9,7 +9,7 @@ public readonly struct DynamicStructReader
     public DynamicStructReader(StructSchema schema, StructReader raw)
         : this(schema, Brand.Empty, raw) { }
 
-    /// <summary>Views a struct as a generic type.</summary>
+    /// <summary>Views a struct as a generic type, with the type arguments in <c>brand</c>.</summary>
     public DynamicStructReader(StructSchema schema, Brand brand, StructReader raw)
     {
         ArgumentNullException.ThrowIfNull(schema);

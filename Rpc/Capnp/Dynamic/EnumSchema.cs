@@ -25,6 +25,6 @@ public sealed class EnumSchema : NodeSchema
     /// <summary>The values, by their number.</summary>
     public IReadOnlyList<EnumerantSchema> Enumerants { get; }
 
-    /// <summary>The number of a name.</summary>
+    /// <summary>Finds the numeric value of an enum member by its name.</summary>
     public bool TryGetValue(string name, out ushort value) => _byName.TryGetValue(name, out value);
 }

@@ -33,10 +33,10 @@ public sealed class FieldSchema
         }
     }
 
-    /// <summary>The struct or group that has it.</summary>
+    /// <summary>The struct or group that contains the field.</summary>
     public StructSchema Owner { get; }
 
-    /// <summary>Its number in <see cref="StructSchema.Fields"/>.</summary>
+    /// <summary>The field's index in <see cref="StructSchema.Fields"/>.</summary>
     public int Index { get; }
 
     /// <summary>Its name.</summary>
@@ -45,13 +45,13 @@ public sealed class FieldSchema
     /// <summary>The position in the schema's source.</summary>
     public int CodeOrder { get; }
 
-    /// <summary>The tag of a member of the owner's union.</summary>
+    /// <summary>The union tag that selects this field; null if the field is not in a union.</summary>
     public ushort? Discriminant { get; }
 
-    /// <summary>Whether it is a group: a part of the same struct under a name.</summary>
+    /// <summary>Whether the field is a group: a named set of fields that are stored in the same struct.</summary>
     public bool IsGroup { get; }
 
-    /// <summary>Its type; parameters of generic types unresolved.</summary>
+    /// <summary>The field's type. Type parameters in it are not replaced by their arguments.</summary>
     public TypeSchema Type { get; }
 
     /// <summary>The offset in units of the field's size.</summary>

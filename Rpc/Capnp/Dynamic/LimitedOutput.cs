@@ -7,7 +7,8 @@ using Wetware.Core;
 namespace Wetware.Capnp.Dynamic;
 
 /// <summary>
-/// Collects the output for one message. Invariant: it never has more bytes than the limit. Its arrays together have about twice as many.
+/// Collects the output for one message. Invariant: it never has more bytes than the limit. Its buffers together take at most about twice
+/// the limit.
 /// </summary>
 /// <param name="bytesMax">The limit. A write beyond it throws <see cref="SchemaException"/>.</param>
 /// <param name="subject">What the bytes are, for the error.</param>

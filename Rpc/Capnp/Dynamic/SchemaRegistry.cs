@@ -103,8 +103,8 @@ public sealed class SchemaRegistry
         }
     }
 
-    // A group is stored inside its struct, so it must not extend beyond that struct. A group's scope must also be its parent. That rules
-    // out endless nesting: a cycle of groups cannot be reached from any real struct.
+    // A group is stored inside its struct, so it must not extend beyond that struct. A group's enclosing declaration must also be the
+    // struct or group that contains its field. That rules out endless nesting: a cycle of groups cannot be reached from any real struct.
     private void CheckGroup(StructSchema schema, FieldSchema field)
     {
         if (!field.IsGroup)

@@ -31,7 +31,7 @@ public sealed class TypeSchema
     /// <summary>The id of the enum, struct or interface; 0 for other kinds.</summary>
     public ulong Id { get; }
 
-    /// <summary>The types of its type parameters.</summary>
+    /// <summary>The type arguments of a generic type.</summary>
     public Brand Brand { get; }
 
     /// <summary>The type of a list's elements; null for other kinds.</summary>
@@ -68,7 +68,7 @@ public sealed class TypeSchema
         return new TypeSchema(TypeKind.Struct, schema.Registry, schema.Id);
     }
 
-    /// <summary>A group shares the brand of the struct that it is part of.</summary>
+    /// <summary>This type with other type arguments (a brand). A group uses the arguments of the struct that contains it.</summary>
     internal TypeSchema WithBrand(Brand brand) => ReferenceEquals(brand, Brand) ? this : new TypeSchema(Kind, _registry, Id, brand);
 
     internal static TypeSchema OfGroup(SchemaRegistry registry, ulong id) => new(TypeKind.Struct, registry, id);

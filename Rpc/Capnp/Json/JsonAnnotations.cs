@@ -17,7 +17,9 @@ internal static class JsonAnnotations
     /// <summary>The JSON name of an enum value.</summary>
     public static string NameOf(EnumerantSchema enumerant) => Text(enumerant.Annotations, NameId) ?? enumerant.Name;
 
-    /// <summary>Whether the members of a field are part of the enclosing object, and the prefix of their names.</summary>
+    /// <summary>
+    /// Whether a field is flattened: its members are written into the enclosing JSON object. Also returns the prefix of their names.
+    /// </summary>
     public static bool IsFlattened(FieldSchema field, out string prefix)
     {
         prefix = "";
@@ -31,8 +33,8 @@ internal static class JsonAnnotations
     }
 
     /// <summary>
-    /// The discriminator of the union in a field's value. As in C++, the tag's name defaults to the field's name only if the union is
-    /// flattened.
+    /// The discriminator (the JSON property that names the active member) of the union in a field's value. As in C++, the tag's name
+    /// defaults to the field's name only if the union is flattened.
     /// </summary>
     public static JsonDiscriminator? DiscriminatorOf(FieldSchema field, StructSchema schema) =>
         (field.IsGroup ? DiscriminatorOf(field.Annotations, IsFlattened(field, out _) ? field.Name : null) : null)

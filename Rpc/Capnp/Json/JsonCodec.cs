@@ -12,7 +12,10 @@ namespace Wetware.Capnp.Json;
 /// </summary>
 public static class JsonCodec
 {
-    /// <summary>The deepest nesting of values: that of a received message, and some groups. Deeper values are rejected.</summary>
+    /// <summary>
+    /// The deepest nesting of values: enough for the pointer nesting of a received message, plus groups, which nest without pointers.
+    /// Deeper values are rejected.
+    /// </summary>
     internal const int DepthMax = 256;
 
     /// <summary>Writes a struct. After an error, nothing is written.</summary>

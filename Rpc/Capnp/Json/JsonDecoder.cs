@@ -6,7 +6,10 @@ namespace Wetware.Capnp.Json;
 /// <summary>Fills structs from JSON.</summary>
 internal sealed class JsonDecoder(CodecBudget budget)
 {
-    /// <summary>The number of prefix characters that cost one step of the budget, which is about the time of one field lookup.</summary>
+    /// <summary>
+    /// The number of characters of a flattened field's name prefix that cost one step of the work budget, which is about the time of one
+    /// field lookup.
+    /// </summary>
     private const int StepCharacters = 16;
 
     public void Struct(JsonElement json, DynamicStructBuilder target, JsonDiscriminator? discriminator)
@@ -97,7 +100,7 @@ internal sealed class JsonDecoder(CodecBudget budget)
     {
         if (JsonAnnotations.IsFlattened(field, out var inner))
         {
-            // Only a discriminator identifies a flattened member of a union.
+            // A flattened union member has no property of its own, so fill it only if the tag property has selected it.
             if (field.Discriminant is null || target.AsReader().Which == field)
             {
                 var flattened = budget.InitStruct(target, field);

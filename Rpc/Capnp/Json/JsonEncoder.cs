@@ -54,7 +54,7 @@ internal sealed class JsonEncoder(JsonWriter writer, CodecBudget budget)
             name = discriminator.ValueName ?? name;
         }
 
-        // Write the member even if its pointer is null. Otherwise another member would seem active.
+        // Write the union's active member even if its pointer is null. Otherwise another member would seem active.
         Member(value, member, prefix, name, depth);
     }
 
@@ -231,7 +231,7 @@ internal sealed class JsonEncoder(JsonWriter writer, CodecBudget budget)
         }
         else
         {
-            // A number that this schema does not know is written as a number.
+            // An enum value that this schema does not name is written as a number.
             writer.Number(value.Bits);
         }
     }

@@ -11,7 +11,7 @@ internal static class JsonScalars
     // Caches the JSON names of each enum, because a linear search of a large enum for every value would take too long.
     private static readonly ConditionalWeakTable<EnumSchema, Dictionary<string, ushort>> EnumNames = [];
 
-    /// <summary>The bits of a number, truth value or enum's value.</summary>
+    /// <summary>The bits of a number, a Bool or an enum value.</summary>
     public static ulong Parse(JsonElement json, TypeSchema type) =>
         type.Kind switch
         {
@@ -31,7 +31,7 @@ internal static class JsonScalars
     /// <summary>The name of a property, which must be valid Unicode.</summary>
     public static string Name(JsonProperty property) => Decode(property, static named => named.Name);
 
-    /// <summary>Bytes, as an array of numbers or as the annotation says.</summary>
+    /// <summary>Bytes, as an array of numbers or as a Base64 or hex string if the field has that annotation.</summary>
     public static byte[] Data(JsonElement json, FieldSchema field)
     {
         if (json.ValueKind == JsonValueKind.String)

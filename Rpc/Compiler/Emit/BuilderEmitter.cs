@@ -34,7 +34,7 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
         code.Close();
     }
 
-    // A builder does not know the reader types of its struct's type parameters. The caller passes them.
+    // A builder does not know the reader types of its struct's type parameters. So the generated AsReader takes them as type arguments.
     private void EmitAsReader()
     {
         var own = symbol.Parameters.Where(p => !p.OfInterface).Select(p => p.Name + "Reader").ToArray();
@@ -209,7 +209,7 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
     private void Init(StructMember member, string type, string parameter, string value, string summary) =>
         Mutator(member, type, $"{member.Init}({parameter})", value, summary);
 
-    /// <summary>Writes a method that changes a field. In a union, it selects the field first.</summary>
+    /// <summary>Writes a method that changes a field. For a union member, the generated method sets the union's tag first.</summary>
     private void Mutator(StructMember member, string type, string signature, string value, string summary)
     {
         code.Summary(summary);

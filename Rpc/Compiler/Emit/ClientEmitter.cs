@@ -100,7 +100,7 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
         EmitShortForm(method, generic, types, answer);
     }
 
-    // Parameters that can be passed by value also get a method that takes them and sends the request.
+    // Writes a shorthand method, which takes the parameters as arguments and sends the request, if they can all be passed by value.
     private void EmitShortForm(InterfaceMethod method, MethodGenerics generic, TypeNames types, string answer)
     {
         var parameters = symbols[method.Method.ParamsId];

@@ -3,7 +3,10 @@ using Wetware.Compiler.Request;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>Generates files from a request. The same request and options always produce the same text.</summary>
+/// <summary>
+/// Generates C# files from a CodeGeneratorRequest, which is the schema compiler's output. The same request and options always produce the
+/// same text.
+/// </summary>
 internal static class CodeGenerator
 {
     /// <summary>Generates one C# file for each requested schema.</summary>

@@ -2,7 +2,7 @@ using Wetware.Compiler.Naming;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>Writes enums. Numbers that the schema does not know keep their value.</summary>
+/// <summary>Writes enums. At run time, a value that the schema does not name keeps its number.</summary>
 internal static class EnumEmitter
 {
     public static void Emit(CodeWriter code, Symbol symbol, string access)

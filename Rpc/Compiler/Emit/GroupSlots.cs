@@ -6,7 +6,8 @@ namespace Wetware.Compiler.Emit;
 internal static class GroupSlots
 {
     /// <summary>
-    /// Returns the statements that clear every slot and tag of the group and its nested groups. Fields that share memory are cleared once.
+    /// Returns the statements that clear every field and union tag of the group and its nested groups. Fields that share memory are cleared
+    /// once.
     /// </summary>
     public static IEnumerable<string> Clear(SymbolTable symbols, Symbol group)
     {

@@ -4,7 +4,9 @@ using Wetware.Compiler.Request;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>Finds the base interfaces of an interface, with their type arguments in terms of that interface.</summary>
+/// <summary>
+/// Finds the base interfaces of an interface, with their type arguments expressed in the derived interface's type parameters.
+/// </summary>
 internal static class Inheritance
 {
     /// <summary>All base interfaces, each once, in the order of the schema's text, and after their own base interfaces.</summary>

@@ -67,7 +67,8 @@ internal sealed record InterfaceMethod
             }
         }
 
-        // A struct that a method declares has the method's own type parameters, which the brand does not contain.
+        // A struct that a method declares has the method's own type parameters, which the brand (the type arguments of the reference) does
+        // not contain.
         SchemaBrand BrandOf(ulong id, SchemaBrand own, SchemaBrand? outer)
         {
             var seen = outer is null ? own : outer.Substitute(own);
@@ -81,7 +82,7 @@ internal sealed record InterfaceMethod
     private static SchemaType MethodParameter(int index) =>
         new(TypeKind.AnyPointer) { Any = AnyKind.MethodParameter, ParameterIndex = index };
 
-    // The members of every client and server, and those of every C# type.
+    // Names that generated members must avoid: those of the members of every client and server, and those of every C# type.
     private static readonly string[] Reserved =
     [
         "Client",

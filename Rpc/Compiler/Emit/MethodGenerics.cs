@@ -3,7 +3,7 @@ using Wetware.Compiler.Naming;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>The C# type parameters of a method: a pair for each of its implicit parameters.</summary>
+/// <summary>The C# type parameters of a method: a reader type and a builder type for each of its type parameters in the schema.</summary>
 internal sealed record MethodGenerics(IReadOnlyList<string> Names, string List, IReadOnlyList<string> Constraints)
 {
     public static MethodGenerics Of(Symbol owner, SchemaMethod method)

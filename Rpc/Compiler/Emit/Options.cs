@@ -11,7 +11,7 @@ internal sealed record Options
     /// <summary>The namespace of files that do not set their own; null for none.</summary>
     public string? Namespace { get; init; }
 
-    /// <summary>The namespaces of single files, by the end of their paths.</summary>
+    /// <summary>Namespaces for individual files. Each key is a suffix of a file's path.</summary>
     public IReadOnlyDictionary<string, string> NamespacesByFile { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>The accessibility of the types: public or internal.</summary>
@@ -20,9 +20,9 @@ internal sealed record Options
     /// <summary>Where imports that begin with / are looked for.</summary>
     public IReadOnlyList<string> ImportFolders { get; init; } = [];
 
-    /// <summary>Folders that are cut off the names of the schemas.</summary>
+    /// <summary>Folder prefixes that are removed from the paths of the schemas.</summary>
     public IReadOnlyList<string> SourcePrefixes { get; init; } = [];
 
-    /// <summary>The schemas to compile. Without any, a request is read from standard input.</summary>
+    /// <summary>The schemas to compile. If there are none, a CodeGeneratorRequest is read from standard input.</summary>
     public IReadOnlyList<string> Schemas { get; init; } = [];
 }

@@ -3,12 +3,15 @@ using Wetware.Compiler.Naming;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>Writes the capabilities of a struct that has not arrived yet. Only structs that contain capabilities have this type.</summary>
+/// <summary>
+/// Writes a struct's Pipeline type, which exposes the capabilities in results that have not arrived yet. Only structs that contain
+/// capabilities have this type.
+/// </summary>
 internal sealed class PipelineEmitter(CodeWriter code, SymbolTable symbols, Symbol symbol, IReadOnlyList<StructMember> members)
 {
     private readonly TypeNames _types = new(symbols, symbol, View.Reader);
 
-    /// <summary>Whether a struct has a pipeline.</summary>
+    /// <summary>Whether a struct gets a Pipeline type.</summary>
     public static bool IsWanted(SymbolTable symbols, Symbol symbol) => IsWanted(symbols, symbol, []);
 
     public void Emit()
@@ -59,7 +62,8 @@ internal sealed class PipelineEmitter(CodeWriter code, SymbolTable symbols, Symb
         return false;
     }
 
-    // Any AnyPointer may be a capability, but only the structs of methods are certain to be used with the RPC runtime.
+    // Whether a field counts as a capability. An unconstrained AnyPointer may be one, but it is treated so only in the structs of methods,
+    // because only those are certain to be used with the RPC runtime.
     private static bool IsCapability(SchemaType type, Symbol holder) =>
         type.Kind == TypeKind.Interface
         || (

@@ -3,7 +3,7 @@ using Wetware.Compiler.Naming;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>Writes the reader of a struct, and the members with which its builder reads.</summary>
+/// <summary>Writes the reader of a struct, and the getters of its builder.</summary>
 internal sealed class ReaderEmitter(CodeWriter code, SymbolTable symbols, Symbol symbol, View view = View.Reader)
 {
     private readonly TypeNames _types = new(symbols, symbol, view);

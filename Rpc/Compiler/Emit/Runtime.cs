@@ -70,7 +70,8 @@ internal static class Runtime
     public static string DefaultName(SchemaField field) => $"_{Identifiers.Camel(field.Name).TrimStart('@')}Default";
 
     /// <summary>
-    /// The condition that a union member is active, with an operator that joins it to another condition. Empty outside unions.
+    /// The condition that a union member is active, followed by <c>&amp;&amp;</c>, so that the caller can append another condition. Empty
+    /// outside unions.
     /// </summary>
     public static string InThisArm(SchemaNode node, SchemaField field) =>
         field.InUnion ? $"_raw.GetUInt16({node.DiscriminantOffset}) == {field.Discriminant} && " : "";

@@ -5,7 +5,7 @@ namespace Wetware.Compiler.Emit;
 /// <summary>Names the generated members of a struct's fields.</summary>
 internal static class StructMembers
 {
-    // The members of every reader and builder, and those of every C# type.
+    // Names that generated members must avoid: those of the members of every reader and builder, and those of every C# type.
     private static readonly string[] Reserved = ["Reader", "Builder", "Pipeline", "Raw", "Which", "AsReader", .. SymbolTable.ObjectMembers];
 
     /// <summary>

@@ -25,7 +25,10 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
     /// <summary>Type names in angle brackets; empty if there are none.</summary>
     public static string List(IEnumerable<string> names) => string.Join(", ", names) is [_, ..] all ? $"<{all}>" : "";
 
-    /// <summary>The name of this declaration's own type of a kind, such as <c>global::N.Map.Reader&lt;TKey, TValue&gt;</c>.</summary>
+    /// <summary>
+    /// The name of a declaration's generated type of one kind (reader, builder or client), such as <c>global::N.Map.Reader&lt;TKey,
+    /// TValue&gt;</c>.
+    /// </summary>
     public static string Own(Symbol symbol, View view) => NameOf(symbol, view) + ParameterList(symbol, view);
 
     /// <summary>The C# type that reads a schema type.</summary>
@@ -64,7 +67,7 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
             _ => throw new InvalidOperationException($"{type.Kind} is not a scalar"),
         };
 
-    /// <summary>The C# type of a reference, of the given kind and with its arguments.</summary>
+    /// <summary>The C# type for a reference to a declaration, of the given kind and with its type arguments (its brand).</summary>
     public string Reference(ulong id, SchemaBrand brand, View wanted) =>
         NameOf(symbols[id], wanted) + Arguments(symbols[id], brand, wanted);
 
@@ -94,7 +97,9 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
 
     private static string NameOf(Symbol symbol, View view) => view == View.Pair ? $"{symbol.FullName}.Client" : $"{symbol.FullName}.{view}";
 
-    /// <summary>The C# type parameters of a declaration: for each one of the schema a reader, a builder or both.</summary>
+    /// <summary>
+    /// The C# type parameters of a declaration: for each type parameter in the schema, a reader type, a builder type or both.
+    /// </summary>
     private static IEnumerable<(GenericParameter Source, View Side, string Name)> Parameters(Symbol symbol, View view) =>
         from parameter in symbol.Parameters
         let isPair = view == View.Pair || parameter.OfInterface

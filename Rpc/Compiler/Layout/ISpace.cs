@@ -2,7 +2,7 @@ namespace Wetware.Compiler.Layout;
 
 /// <summary>
 /// Where fields get their offsets: a struct, or a member of a union. A size is the binary logarithm of a number of bits, and an offset
-/// counts in units of its size. Every choice here is part of the wire format, so it must be that of the reference compiler.
+/// counts in units of its size. Every choice here is part of the wire format, so it must be that of the reference compiler, <c>capnp</c>.
 /// </summary>
 internal interface ISpace
 {

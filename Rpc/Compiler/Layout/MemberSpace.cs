@@ -1,6 +1,8 @@
 namespace Wetware.Compiler.Layout;
 
-/// <summary>The part of a union's slots that one member uses: a prefix of each slot, with gaps.</summary>
+/// <summary>
+/// The part of a union's slots (the data ranges that its members share) that one member uses: a prefix of each slot, with gaps.
+/// </summary>
 internal sealed class MemberSpace(UnionSpace union) : ISpace
 {
     private readonly Dictionary<int, (int Size, Padding Padding)> _used = [];
@@ -39,7 +41,9 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
         return StartOf(slot, size) + Take(slot, size);
     }
 
-    /// <exception cref="NotSupportedException">Versions of the reference compiler disagree about the layout, so it refuses it.</exception>
+    /// <exception cref="NotSupportedException">
+    /// Versions of the reference compiler (<c>capnp</c>) disagree about this layout, so that compiler refuses the schema.
+    /// </exception>
     public bool TryGrow(int size, int offset, int doublings)
     {
         var slot = union.Slots.FindIndex(s => s.Size >= size && offset >> (s.Size - size) == s.Offset);
@@ -67,7 +71,7 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
 
     private int StartOf(int slot, int size) => union.Slots[slot].Offset << (union.Slots[slot].Size - size);
 
-    // The size of the used prefix after it has grown for a field.
+    // The size (as log2 of its bits) of the used prefix after it has grown for a field.
     private int PrefixWith(int slot, int size) => _used.TryGetValue(slot, out var used) ? Math.Max(used.Size, size) + 1 : size;
 
     // The size of the free part of a slot that a field would go into.

@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Compiler.Layout;
 
-/// <summary>The free bits between fields, managed as by a buddy allocator. There is at most one gap of each size.</summary>
+/// <summary>
+/// The free bits between fields, managed as by a buddy allocator. There is at most one gap of each size. A size is the binary logarithm of
+/// a number of bits.
+/// </summary>
 internal sealed class Padding
 {
     public const int WordSize = 6;

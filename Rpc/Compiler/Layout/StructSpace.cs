@@ -1,6 +1,8 @@
 namespace Wetware.Compiler.Layout;
 
-/// <summary>The two sections of a struct. A field takes the smallest gap, or starts a new word.</summary>
+/// <summary>
+/// Assigns offsets in a struct's data and pointer sections. A data field takes the smallest gap that fits, or starts a new word.
+/// </summary>
 internal sealed class StructSpace : ISpace
 {
     private readonly Padding _padding = new();

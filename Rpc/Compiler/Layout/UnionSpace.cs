@@ -1,6 +1,8 @@
 namespace Wetware.Compiler.Layout;
 
-/// <summary>The slots that a union has taken from the space around it. All its members share them.</summary>
+/// <summary>
+/// The slots (ranges of the struct) that a union has allocated from its enclosing struct or union member. All its members share them.
+/// </summary>
 internal sealed class UnionSpace(ISpace outer)
 {
     private const int TagSize = 4;
@@ -29,7 +31,7 @@ internal sealed class UnionSpace(ISpace outer)
 
     public void AddTag() => TagOffset ??= outer.AddData(TagSize);
 
-    /// <summary>Makes a slot at least as large as a size.</summary>
+    /// <summary>Tries to grow a slot in place to at least the wanted size, which is the binary logarithm of a number of bits.</summary>
     public bool TryGrow(int slot, int wanted)
     {
         var (size, offset) = Slots[slot];

@@ -1,6 +1,8 @@
 namespace Wetware.Compiler.Model;
 
-/// <summary>The arguments of one declaration within a brand.</summary>
+/// <summary>
+/// The type arguments for one generic declaration. A brand has one such entry for each generic declaration that a reference passes through.
+/// </summary>
 /// <param name="ScopeId">The declaration.</param>
 /// <param name="Inherit">Whether the arguments are the type parameters themselves, because the reference is inside the declaration.</param>
 /// <param name="Bindings">The arguments otherwise. Null means that an argument is not bound, so it is AnyPointer.</param>

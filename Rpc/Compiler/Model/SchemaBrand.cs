@@ -29,7 +29,7 @@ internal sealed record SchemaBrand(IReadOnlyList<BrandScope> Scopes)
         return null;
     }
 
-    /// <summary>Converts a type inside a declaration to its meaning for a reference with this brand.</summary>
+    /// <summary>Replaces the type parameters in a type by these type arguments.</summary>
     public SchemaType Substitute(SchemaType type)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();
@@ -50,7 +50,7 @@ internal sealed record SchemaBrand(IReadOnlyList<BrandScope> Scopes)
         }
     }
 
-    /// <summary>Like the other overload, for the arguments of a reference.</summary>
+    /// <summary>Replaces the type parameters in another list of type arguments by these type arguments.</summary>
     public SchemaBrand Substitute(SchemaBrand inner)
     {
         var scopes = new List<BrandScope>();

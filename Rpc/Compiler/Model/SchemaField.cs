@@ -1,6 +1,6 @@
 namespace Wetware.Compiler.Model;
 
-/// <summary>A field or group of a struct.</summary>
+/// <summary>A field or group of a struct. A field that is not a group is a slot.</summary>
 internal sealed class SchemaField
 {
     /// <summary>The discriminant of a field outside unions.</summary>
@@ -14,7 +14,7 @@ internal sealed class SchemaField
 
     public required IReadOnlyList<SchemaAnnotation> Annotations { get; init; }
 
-    /// <summary>The group's node, or zero for a slot.</summary>
+    /// <summary>The id of the group's declaration, or zero for a slot.</summary>
     public ulong GroupId { get; init; }
 
     /// <summary>The slot's offset in units of its own size.</summary>
@@ -26,10 +26,12 @@ internal sealed class SchemaField
     /// <summary>The slot's default.</summary>
     public SchemaValue Default { get; init; } = SchemaValue.Void;
 
-    /// <summary>Whether the text states the default. Only the compiler sets this.</summary>
+    /// <summary>
+    /// Whether the schema's text states the default. Only the schema compiler sets this; it is not read from a CodeGeneratorRequest.
+    /// </summary>
     public bool StatesDefault { get; init; }
 
-    /// <summary>Null for a group. Only the compiler sets this.</summary>
+    /// <summary>The field's ordinal (<c>@N</c>); null for a group.</summary>
     public ushort? Ordinal { get; init; }
 
     public string? Doc { get; set; }

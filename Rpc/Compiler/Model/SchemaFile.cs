@@ -1,7 +1,7 @@
 namespace Wetware.Compiler.Model;
 
-/// <summary>A requested file.</summary>
-/// <param name="Id">The file's node.</param>
+/// <summary>A schema file for which code is to be generated.</summary>
+/// <param name="Id">The file's id.</param>
 /// <param name="Path">The path that was passed to <c>capnp</c>.</param>
 internal sealed record SchemaFile(ulong Id, string Path)
 {

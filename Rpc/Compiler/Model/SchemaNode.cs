@@ -20,8 +20,8 @@ internal sealed record SchemaNode
     public required IReadOnlyList<SchemaAnnotation> Annotations { get; init; }
 
     /// <summary>
-    /// The nested declarations, in the order of the schema text. A request omits unused declarations of imported files, but includes their
-    /// names here.
+    /// The nested declarations, in the order of the schema text. A CodeGeneratorRequest omits unused declarations of imported files, but
+    /// includes their names here.
     /// </summary>
     public required IReadOnlyList<NestedName> Nested { get; init; }
 
@@ -30,7 +30,9 @@ internal sealed record SchemaNode
     /// <summary>The name with its scopes, but without its file.</summary>
     public string LocalName => DisplayName[(DisplayName.LastIndexOf(':') + 1)..];
 
-    /// <summary>False for a group and for a method's list of parameters or results.</summary>
+    /// <summary>
+    /// Whether the schema's text declares this by name. False for a group and for a method's list of parameters or results.
+    /// </summary>
     public bool IsDeclared => Kind != NodeKind.Struct || (!IsGroup && ScopeId != 0);
 
     // The compiler passes the next three properties to other plugins. The C# generator does not read them.
@@ -40,7 +42,7 @@ internal sealed record SchemaNode
 
     public int Targets { get; init; }
 
-    // Structs.
+    // Only for structs.
     public int DataWords { get; init; }
 
     public int Pointers { get; init; }
@@ -53,15 +55,15 @@ internal sealed record SchemaNode
 
     public IReadOnlyList<SchemaField> Fields { get; init; } = [];
 
-    // Enums.
+    // Only for enums.
     public IReadOnlyList<SchemaEnumerant> Enumerants { get; init; } = [];
 
-    // Interfaces.
+    // Only for interfaces.
     public IReadOnlyList<SchemaMethod> Methods { get; init; } = [];
 
     public IReadOnlyList<SchemaSuperclass> Superclasses { get; init; } = [];
 
-    // Constants (and the type of an annotation).
+    // Only for constants. An annotation also stores its type here.
     public SchemaType ConstType { get; init; } = new(TypeKind.Void);
 
     public SchemaValue ConstValue { get; init; } = SchemaValue.Void;

@@ -1,9 +1,9 @@
 namespace Wetware.Compiler.Model;
 
-/// <summary>A type in the request.</summary>
+/// <summary>A type, as a CodeGeneratorRequest (the schema compiler's output) describes it.</summary>
 internal sealed record SchemaType(TypeKind Kind)
 {
-    /// <summary>The size of the largest type whose arguments a message spells out.</summary>
+    /// <summary>Error messages show the type arguments only of types whose <c>Size</c> is at most this.</summary>
     private const int DescribedSizeMax = 64;
 
     private readonly (long Size, int Depth) _element;
@@ -46,7 +46,7 @@ internal sealed record SchemaType(TypeKind Kind)
 
     public bool IsInteger => Kind is >= TypeKind.Int8 and <= TypeKind.UInt64;
 
-    /// <summary>The values of an integer type.</summary>
+    /// <summary>The lowest and highest value of an integer type.</summary>
     public (Int128 Min, Int128 Max) Range =>
         Kind <= TypeKind.Int64 ? (-(Int128.One << (Bits - 1)), (Int128.One << (Bits - 1)) - 1) : (0, (Int128.One << Bits) - 1);
 

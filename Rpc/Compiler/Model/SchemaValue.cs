@@ -13,7 +13,7 @@ internal sealed record SchemaValue(TypeKind Kind, ulong Bits, byte[]? Bytes)
 {
     public static SchemaValue Void { get; } = new(TypeKind.Void, 0, null);
 
-    /// <summary>Whether this is the value of a message of zeros.</summary>
+    /// <summary>Whether the value is zero or empty, which is how a field of all zero bits reads.</summary>
     public bool IsZero => Bits == 0 && (Bytes is null || Bytes.Length == 0);
 
     /// <summary>A pointer's value, as a message of one segment whose root it is.</summary>

@@ -6,6 +6,7 @@ namespace Wetware.Compiler.Naming;
 /// <param name="Name">Its C# name, without the suffixes for reader and builder.</param>
 /// <param name="OfInterface">
 /// Whether an interface or a method introduces it. Such a type parameter is a pair of C# type parameters everywhere, because a call writes
-/// builders and returns readers. That of a struct is a single one, because a reader contains readers and a builder contains builders.
+/// builders and returns readers. A struct's type parameter is a single one, because a reader contains readers and a builder contains
+/// builders.
 /// </param>
 internal sealed record GenericParameter(ulong ScopeId, int Index, string Name, bool OfInterface);

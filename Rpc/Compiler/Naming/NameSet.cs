@@ -7,7 +7,7 @@ internal sealed class NameSet(IEnumerable<string> reserved)
 
     /// <summary>Returns the name, or the first free one that is derived from it, and marks it as used.</summary>
     /// <param name="name">The wanted name.</param>
-    /// <param name="suffixes">The name must also be free with each of these, and is then used with them.</param>
+    /// <param name="suffixes">The name must also be free with each of these, and those combinations are marked as used too.</param>
     public string Take(string name, params string[] suffixes)
     {
         while (_taken.Contains(name) || Array.Exists(suffixes, suffix => _taken.Contains(name + suffix)))
@@ -19,7 +19,7 @@ internal sealed class NameSet(IEnumerable<string> reserved)
         return name;
     }
 
-    /// <summary>Takes the C# name of a schema's type parameter, with those of its reader and builder.</summary>
+    /// <summary>Reserves a C# name for a schema's type parameter, together with its variants that end in Reader and Builder.</summary>
     public string TakeTypeParameter(string name) =>
         Take(Identifiers.Pascal(name) is not "T" and var plain ? "T" + plain : "T", "Reader", "Builder");
 }

@@ -6,7 +6,7 @@ namespace Wetware.Compiler.Naming;
 /// <summary>Determines the C# namespace of a schema file.</summary>
 /// <param name="Requested">The namespace on the command line for the requested files; null if the files determine it.</param>
 /// <param name="RequestedFiles">The files to which it applies.</param>
-/// <param name="ByFile">The namespaces of single files, including imported ones, by the end of their paths.</param>
+/// <param name="ByFile">The namespaces of single files, including imported ones, each keyed by a suffix of the file's path.</param>
 internal sealed record NamespaceRule(string? Requested, IReadOnlySet<ulong> RequestedFiles, IReadOnlyDictionary<string, string> ByFile)
 {
     /// <summary>

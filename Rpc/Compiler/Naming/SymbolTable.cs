@@ -5,7 +5,7 @@ namespace Wetware.Compiler.Naming;
 
 /// <summary>
 /// Assigns a C# name to every declaration. Names depend only on the declaration's own scope. So the code for a file matches the code for
-/// another file that imports it, whichever declarations their requests omit.
+/// another file that imports it, whichever declarations the compiler's output omits for either.
 /// </summary>
 internal sealed class SymbolTable
 {
@@ -48,7 +48,9 @@ internal sealed class SymbolTable
     /// <exception cref="RequestException">The request does not contain it.</exception>
     public Symbol this[ulong id] => _symbols.TryGetValue(id, out var symbol) ? symbol : _symbols[id] = Place(id, 0);
 
-    /// <summary>A declaration that must be listed in its scope. So no declaration can contain itself.</summary>
+    /// <summary>
+    /// Returns a nested declaration, and checks that it really belongs to this scope. So no declaration can contain itself.
+    /// </summary>
     /// <exception cref="RequestException">It belongs to another scope.</exception>
     public Symbol Inside(ulong id, Symbol? scope)
     {

@@ -2,7 +2,10 @@ using Wetware.Capnp;
 
 namespace Wetware.Compiler.Request;
 
-/// <summary>Writes the lists of a request. The reference compiler leaves some empty lists null, and plugins can see that.</summary>
+/// <summary>
+/// Writes the lists of a CodeGeneratorRequest. The reference compiler (<c>capnp</c>) leaves some empty lists null, and plugins can see the
+/// difference, so this does the same.
+/// </summary>
 internal static class ListWriter
 {
     public static void Always<T, TBuilder>(IReadOnlyList<T> items, Func<int, StructListBuilder<TBuilder>> init, Action<TBuilder, T> write)

@@ -4,7 +4,7 @@ using Wetware.Compiler.Model;
 
 namespace Wetware.Compiler.Request;
 
-/// <summary>Reads the declarations of a request.</summary>
+/// <summary>Reads the declarations of a CodeGeneratorRequest.</summary>
 internal static class NodeReader
 {
     public static SchemaNode Read(Node.Reader node)

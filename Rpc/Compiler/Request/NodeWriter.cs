@@ -4,7 +4,7 @@ using Wetware.Compiler.Model;
 
 namespace Wetware.Compiler.Request;
 
-/// <summary>Writes the declarations of a request.</summary>
+/// <summary>Writes the declarations of a CodeGeneratorRequest.</summary>
 internal static class NodeWriter
 {
     public static void Write(Node.Builder target, SchemaNode node)

@@ -4,7 +4,9 @@ using Wetware.Compiler.Model;
 
 namespace Wetware.Compiler.Request;
 
-/// <summary>Reads the types, brands and values of a request. The message's limits restrict their nesting.</summary>
+/// <summary>
+/// Reads the types, brands (type arguments) and values of a CodeGeneratorRequest. The message's limits restrict their nesting.
+/// </summary>
 internal static class TypeReader
 {
     // A constant in C# source becomes unusable long before this size.

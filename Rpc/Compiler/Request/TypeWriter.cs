@@ -3,7 +3,10 @@ using Wetware.Compiler.Model;
 
 namespace Wetware.Compiler.Request;
 
-/// <summary>Writes the types, brands and values of a request. Types and values start with a tag that equals their kind.</summary>
+/// <summary>
+/// Writes the types, brands (type arguments) and values of a CodeGeneratorRequest. Types and values start with a tag that equals their
+/// kind.
+/// </summary>
 internal static class TypeWriter
 {
     public static void Write(Capnp.Schema.Type.Builder target, SchemaType type)

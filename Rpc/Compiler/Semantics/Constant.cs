@@ -25,7 +25,7 @@ internal sealed record Constant(SchemaType Type, SchemaValue Value)
 
     public static Constant Of(SchemaType type, byte[] segment) => new(type, new(type.Kind, 0, segment));
 
-    /// <summary>The value for a place of a type; null if it does not fit there.</summary>
+    /// <summary>The value converted to the wanted type; null if it is not valid for that type.</summary>
     public SchemaValue? As(SchemaType wanted) =>
         wanted.Kind switch
         {

@@ -9,7 +9,8 @@ namespace Wetware.Compiler.Semantics;
 /// <summary>Computes constants, defaults and the values of annotations.</summary>
 internal sealed class Evaluator
 {
-    // The NaN of .NET has its sign bit set. Defaults are XORed into the wire, so the bits must be those of other compilers.
+    // The NaN of .NET has its sign bit set. A field's value is stored XORed with its default, so this NaN must have the same bits as in
+    // other compilers.
     private const ulong NaN = 0x7ff8000000000000;
 
     private readonly FileSet _files;

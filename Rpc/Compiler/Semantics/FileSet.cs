@@ -3,7 +3,9 @@ using Wetware.Compiler.Syntax;
 namespace Wetware.Compiler.Semantics;
 
 /// <summary>The files of one compilation. An import is read when a name first needs it.</summary>
-/// <param name="find">Finds the file that another one names. Returns the same object for the same file, or null if there is none.</param>
+/// <param name="find">
+/// Finds the file that an import in another file names. Returns the same object for the same file, or null if there is none.
+/// </param>
 /// <param name="requiresIds">Whether a file without an id is an error.</param>
 /// <param name="errors">Gets the errors that do not prevent further checks.</param>
 internal sealed class FileSet(Func<SourceText, string, SourceText?> find, bool requiresIds, ErrorList errors)

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Wetware.Compiler.Semantics;
 
-/// <summary>The ids of declarations that do not state one.</summary>
+/// <summary>Computes the ids of declarations that do not state one.</summary>
 internal static class Ids
 {
     private const ulong HighBit = 1UL << 63;

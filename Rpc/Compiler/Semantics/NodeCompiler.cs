@@ -3,7 +3,10 @@ using Wetware.Compiler.Syntax;
 
 namespace Wetware.Compiler.Semantics;
 
-/// <summary>Compiles one declaration to its node, and to those of its groups or of the parameters of its methods.</summary>
+/// <summary>
+/// Compiles one declaration to a node of schema.capnp. A struct also yields nodes for its groups, and an interface for the parameter and
+/// result lists of its methods.
+/// </summary>
 internal sealed class NodeCompiler(Scope scope, FileSet files, Resolver resolver, Evaluator values, ErrorList errors)
 {
     private readonly Declaration _syntax = scope.Syntax;

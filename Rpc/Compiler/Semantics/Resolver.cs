@@ -5,7 +5,7 @@ namespace Wetware.Compiler.Semantics;
 
 /// <summary>
 /// Finds what names refer to. Every result is a <see cref="SchemaType"/>: a file, a constant or an annotation has the form of a struct
-/// type, with its id and brand. <see cref="TypeOf"/> refuses those.
+/// type, with its id and type arguments (brand). <see cref="TypeOf"/> refuses those.
 /// </summary>
 internal sealed class Resolver
 {
@@ -77,11 +77,13 @@ internal sealed class Resolver
             : throw scope.Error(name, $"'{name.Value}' is not declared as {kind.ToString().ToLowerInvariant()}");
     }
 
-    /// <summary>Binds the parameters in a type, within the limits.</summary>
+    /// <summary>Replaces the type parameters in a type by their arguments, and checks the size limits before and after.</summary>
     public SchemaType Substitute(Scope scope, Expression use, SchemaBrand brand, SchemaType type) =>
         Charge(scope, use, brand.Substitute(Charge(scope, use, type)));
 
-    /// <summary>Counts a use of a type against the limits. Only then may its parts be visited.</summary>
+    /// <summary>
+    /// Counts a use of a type against the limits. Call it before enumerating the type's parts, which could otherwise be too many.
+    /// </summary>
     private SchemaType Charge(Scope scope, Expression use, SchemaType type)
     {
         if ((_parts += type.Size - 1) > CompilerLimits.TypePartsMax)

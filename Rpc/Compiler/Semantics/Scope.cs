@@ -33,7 +33,7 @@ internal sealed class Scope
 
     public string DisplayName { get; }
 
-    /// <summary>The brand of references from inside: each type parameter stands for itself.</summary>
+    /// <summary>The type arguments for references from inside the declaration: each type parameter stands for itself.</summary>
     public SchemaBrand Brand { get; }
 
     public OrderedDictionary<string, Scope> Members { get; } = [];

@@ -3,7 +3,7 @@ namespace Wetware.Compiler.Semantics;
 /// <summary>Suggests a name for one that is not defined.</summary>
 internal static class Spelling
 {
-    /// <summary>The end of an error message; empty if no name is similar.</summary>
+    /// <summary>A suggestion to append to an error message; empty if no known name is similar.</summary>
     public static string Advice(string wrong, IEnumerable<string>? known)
     {
         var meant = wrong.ToUpperInvariant() switch

@@ -59,7 +59,7 @@ internal static class ValueEncoder
         }
     }
 
-    /// <summary>Selects a field in its union, and writes its stored value. A group is cleared.</summary>
+    /// <summary>Selects a field in its union, and writes its stored value. If the field is a group, its members are cleared.</summary>
     public static void WriteField(StructBuilder target, Shape field, SchemaValue value)
     {
         if (field.InUnion)

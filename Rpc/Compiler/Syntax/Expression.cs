@@ -12,10 +12,10 @@ internal sealed record Expression(ExpressionKind Kind, string Value, int Start, 
     /// <summary>The name before '=', for an item in parentheses.</summary>
     public Token? Label { get; init; }
 
-    /// <summary>The value in the parentheses of a tuple or an application.</summary>
+    /// <summary>What the parentheses contain: the item itself if there is a single unnamed one, and otherwise a tuple.</summary>
     public Expression Content => Items is [{ Label: null } only] ? only : this with { Kind = ExpressionKind.Tuple, Left = null };
 
-    /// <summary>The name of the annotation, if this is its use.</summary>
+    /// <summary>If this expression is the use of an annotation: the annotation's name, without its argument.</summary>
     public Expression Head => Kind == ExpressionKind.Application ? Left! : this;
 
     public IEnumerable<Expression> Imports =>

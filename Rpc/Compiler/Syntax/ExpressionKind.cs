@@ -1,6 +1,8 @@
 namespace Wetware.Compiler.Syntax;
 
-/// <summary>The kinds of expressions. A file name is <c>.a</c>, a member is <c>A.b</c>, and an application is <c>A(B)</c>.</summary>
+/// <summary>
+/// The kinds of expressions. A name at file scope is <c>.a</c>, a member is <c>A.b</c>, and an application is <c>A(B)</c>.
+/// </summary>
 internal enum ExpressionKind
 {
     Integer,

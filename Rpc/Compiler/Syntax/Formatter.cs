@@ -4,7 +4,7 @@ namespace Wetware.Compiler.Syntax;
 
 /// <summary>
 /// Lays out a schema: one statement on a line, two spaces for a level, and the usual spaces between tokens. It keeps the line breaks inside
-/// statements, and single empty lines, which decide what a comment documents.
+/// statements. It also keeps single empty lines, because they decide which declaration a comment documents.
 /// </summary>
 internal sealed class Formatter
 {
@@ -72,7 +72,7 @@ internal sealed class Formatter
     private bool NeedsSpace(Token token) =>
         _previous switch
         {
-            // Two signs without a space would be one token.
+            // Two operators without a space between them would be read as one token.
             { Kind: TokenKind.Operator } => token.Kind == TokenKind.Operator || _previous.Value is "=" or "->",
             { Kind: TokenKind.Mark, Value: "(" or "[" } => false,
             _ when Closes(token) || token.Is(",") || token.Is(";") || token.Is("!") => false,

@@ -13,7 +13,7 @@ internal sealed class Lexer(SourceText source)
 
     private char Current => _at < _text.Length ? _text[_at] : '\0';
 
-    /// <summary>All tokens, with comments and without one for the end.</summary>
+    /// <summary>All tokens, including comments. There is no token for the end of the file.</summary>
     public IEnumerable<Token> Tokens()
     {
         while (true)
@@ -88,7 +88,8 @@ internal sealed class Lexer(SourceText source)
             : 10;
         if (digits.Length > 0 && digits.All(c => Digit(c) < radix))
         {
-            // The reference compiler wraps around. Defaults are XORed into the wire, so both must read the same number.
+            // On overflow, the reference compiler (capnp) wraps around, so do the same. A field's value is stored XORed with its default,
+            // so both compilers must read the same number.
             var value = digits.Aggregate(0UL, (sum, c) => unchecked((sum * (ulong)radix) + (ulong)Digit(c)));
             if (digits.Aggregate(Int128.Zero, (sum, c) => sum > ulong.MaxValue ? sum : (sum * radix) + Digit(c)) != value)
             {

@@ -4,7 +4,7 @@ namespace Wetware.Compiler.Syntax;
 
 /// <summary>The content of a file.</summary>
 /// <param name="path">Where it is, for errors.</param>
-/// <param name="name">Its name in the request: its path below the source prefix or import folder.</param>
+/// <param name="name">Its name in the compiler's output: its path below the source prefix or import folder.</param>
 /// <param name="bytes">Its content.</param>
 internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> bytes)
 {
@@ -19,7 +19,9 @@ internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> by
     /// <summary>Whether it is one of the schemas that the compiler contains.</summary>
     public bool IsStandard { get; init; }
 
-    /// <summary>One character for each byte, because requests count bytes and literals can contain any.</summary>
+    /// <summary>
+    /// The content as Latin-1, with one character for each byte, because positions count bytes and literals can contain any byte.
+    /// </summary>
     public string Text { get; } = Encoding.Latin1.GetString(bytes);
 
     /// <summary>Decodes a part of <see cref="Text"/> as UTF-8.</summary>
@@ -27,7 +29,7 @@ internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> by
 
     public int LineOf(int offset) => Text.AsSpan(0, offset).Count('\n') + 1;
 
-    /// <summary>Notes a mistake that the reference compiler accepts.</summary>
+    /// <summary>Records a warning for a mistake that the reference compiler (<c>capnp</c>) accepts.</summary>
     public void Warn(int offset, string message)
     {
         if (_warnings.Count < CompilerLimits.ErrorsMax && !_warnings.ContainsKey(offset))

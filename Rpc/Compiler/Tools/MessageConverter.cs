@@ -11,7 +11,7 @@ using Wetware.Compiler.Syntax;
 
 namespace Wetware.Compiler.Tools;
 
-/// <summary>Converts messages between the formats of the reference tool.</summary>
+/// <summary>Converts messages between the formats of the <c>capnp</c> tool.</summary>
 /// <param name="type">The type of the messages. Only text and JSON need it.</param>
 /// <param name="to">The format of the output.</param>
 /// <param name="oneLine">Whether text and JSON have one line for each message.</param>
@@ -88,7 +88,7 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
                 input = default;
             }
 
-            // Without a copy, the layout and the indexes of capabilities stay as they are.
+            // Write the segments unchanged, so that the layout and the indexes of capabilities are preserved.
             if (IsFramed || (to is "flat" or "flat-packed" && message.SegmentCount == 1))
             {
                 WriteSegments(message);
@@ -126,7 +126,7 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         }
     }
 
-    // The reference tool prints the bytes of a text as they are, also where they are not UTF-8.
+    // The <c>capnp</c> tool prints the bytes of a text as they are, also where they are not UTF-8.
     private static string DecodeKeepingBytes(ReadOnlySpan<byte> bytes)
     {
         if (Utf8.IsValid(bytes))

@@ -34,7 +34,8 @@ internal static class TextLayout
         }
     }
 
-    // The last byte of the literal or the short brackets at an offset; otherwise the offset itself.
+    // If a string literal or a short bracketed value starts at the offset, returns the offset of its last byte. Otherwise returns the
+    // offset itself.
     private static int EndOf(ReadOnlySpan<byte> line, int start)
     {
         for (int at = start, depth = 0; at < start + ShortBytes; at++)

@@ -22,7 +22,7 @@ internal ref struct ByteReader
         _start = start;
     }
 
-    /// <summary>Whether the types of WebAssembly 3.0 are known.</summary>
+    /// <summary>Whether the value types of WebAssembly 3.0 are accepted.</summary>
     public bool Version3 { get; init; }
 
     public readonly bool AtEnd => _at == _bytes.Length;

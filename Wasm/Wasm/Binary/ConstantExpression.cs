@@ -3,7 +3,7 @@ namespace Wetware.Wasm.Binary;
 /// <summary>The single instruction of a constant expression, and its offset.</summary>
 internal readonly record struct ConstantExpression(int Opcode, ulong Bits, ulong HighBits, uint Index, ValType Type, int Offset)
 {
-    /// <summary>The instructions of an expression that does not have exactly one. <c>Opcode</c> is then -1.</summary>
+    /// <summary>The instructions of an expression that has several or none; otherwise null. <c>Opcode</c> is -1 if this is set.</summary>
     public List<ConstantExpression>? Steps { get; init; }
 
     public bool IsArithmetic => Opcode is (>= Op.I32Add and <= Op.I32Mul) or (>= Op.I64Add and <= Op.I64Mul);

@@ -41,7 +41,9 @@ internal sealed class ModuleDefinition
 
     public int ImportedMemories { get; set; }
 
-    /// <summary>The memory that the host sees: the export "memory", or else the first one. Set by the validation.</summary>
+    /// <summary>
+    /// The index of the memory that host functions access: the export "memory", or else the first one. Set by the validation.
+    /// </summary>
     public int HostMemory { get; set; }
 
     /// <summary>The type index of every tag: imported ones first.</summary>
@@ -52,7 +54,9 @@ internal sealed class ModuleDefinition
     /// </summary>
     public HashSet<uint> DeclaredReferences { get; } = [];
 
-    /// <summary>Converts an offset in the translated module to the offset in the module as the user gave it.</summary>
+    /// <summary>
+    /// Converts an offset in the module after its legacy exceptions were translated to the offset in the module as the user gave it.
+    /// </summary>
     public Func<int, int> Origin { get; set; } = static offset => offset;
 
     public FunctionType TypeOf(uint function) => Types[(int)Functions[(int)function]];

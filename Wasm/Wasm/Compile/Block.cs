@@ -10,7 +10,10 @@ internal sealed class Block(int opcode, FunctionType type, int height, Label tar
 
     public FunctionType Type { get; } = type;
 
-    /// <summary>The number of operands below the block, without its parameters. The label's operands use the slots from here on.</summary>
+    /// <summary>
+    /// The number of operands below the block, without its parameters. A branch to the block stores its operands in the IL locals (slots)
+    /// for the depths from here on.
+    /// </summary>
     public int Height { get; } = height;
 
     /// <summary>The target of branches to the block.</summary>

@@ -6,7 +6,8 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Emits calls and returns. Arguments are stored in slots first, because the callee's context precedes them on the IL stack.
+/// Emits calls and returns. Arguments are first stored in IL locals (slots), because the callee's instance context, its hidden first
+/// argument, must precede them on the IL stack.
 /// </summary>
 internal sealed class CallEmitter(
     ModuleDefinition module,
@@ -24,7 +25,7 @@ internal sealed class CallEmitter(
     private ILGenerator Il => frame.Il;
 
     /// <param name="instruction">The call.</param>
-    /// <param name="handler">Where the function goes on if the callee throws; null if it ends.</param>
+    /// <param name="handler">Where the function continues if the callee throws; null if the exception leaves the function.</param>
     public void Call(in Instruction instruction, Label? handler)
     {
         var type = Prepare(instruction);
@@ -75,7 +76,7 @@ internal sealed class CallEmitter(
         Il.Emit(OpCodes.Ret);
     }
 
-    /// <summary>Returns the operands on top of the stack.</summary>
+    /// <summary>Emits a return of the operands on top of the stack.</summary>
     public void Return()
     {
         var results = own.Results.Length;
@@ -99,7 +100,8 @@ internal sealed class CallEmitter(
     }
 
     /// <summary>
-    /// Returns copies of the operands on top of the stack, for one of several paths. Invariant: none of them is on the IL stack.
+    /// Emits a return of copies of the top operands, for a conditional branch whose other paths still need them. Invariant: none of them is
+    /// on the IL stack.
     /// </summary>
     public void ReturnCopy()
     {

@@ -6,8 +6,8 @@ namespace Wetware.Wasm.Compile;
 
 /// <summary>
 /// Emits a stub for each function type that is called inside a try_table. The stub calls the function, catches a guest exception, and
-/// stores it in the caller's context. So guest functions need no IL exception handlers, which would make the JIT keep their locals in
-/// memory.
+/// stores it in the caller's instance context. So guest functions need no IL exception handlers, which would make the JIT keep their locals
+/// in memory.
 /// </summary>
 internal sealed class CatchStubs(TypeBuilder home)
 {

@@ -3,7 +3,10 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Compile;
 
-/// <summary>Emits blocks and branches, and tracks which code is reachable.</summary>
+/// <summary>
+/// Emits blocks and branches, and tracks which code is reachable. At a branch, operands are in slots: IL locals, one for each stack depth
+/// and type.
+/// </summary>
 internal sealed class ControlEmitter(
     ModuleDefinition module,
     FunctionFrame frame,
@@ -16,7 +19,7 @@ internal sealed class ControlEmitter(
 {
     private readonly List<Block> _blocks = [];
 
-    // Blocks in unreachable code. Only their nesting matters.
+    // The number of open blocks inside unreachable code. Only their nesting matters.
     private int _dead;
 
     /// <summary>Whether the next instruction is reachable.</summary>
@@ -285,8 +288,8 @@ internal sealed class ControlEmitter(
     }
 
     /// <summary>
-    /// Branches to a block if the value on the IL stack is not zero. It must be the only one, and the block's operands must be in their
-    /// slots.
+    /// Branches to a block if the value on the IL stack is not zero. That value must be alone on the IL stack, and the block's operands
+    /// must be in their slots.
     /// </summary>
     private void JumpIf(Block block)
     {

@@ -19,7 +19,7 @@ internal static class FrameEstimate
     // A local or parameter of the widest type.
     private const int SlotBytes = 16;
 
-    // The frame bytes of one operand position, which has a slot for each type that it ever holds: 16 for a vector, and 8 each for four
+    // The frame bytes of one operand position, which has an IL local for each type that it ever holds: 16 for a vector, and 8 each for four
     // number types and two reference types.
     private const int OperandBytes = 64;
 
@@ -33,7 +33,7 @@ internal static class FrameEstimate
         + (body.Code.Length * BytesPerCodeByte);
 
     /// <summary>
-    /// Emits a method that traps if the stack has no room for the measured frame of <paramref name="inner"/>, and otherwise calls it.
+    /// Emits a method that traps if the stack has no room for the measured stack frame of <paramref name="inner"/>, and otherwise calls it.
     /// </summary>
     public static void EmitCheck(
         TypeBuilder home,

@@ -23,7 +23,7 @@ internal sealed class FunctionCompiler(
     // With more locals, code that zeroes them one by one would be a large part of the function.
     private const int ZeroedLocalsMax = 100;
 
-    // A longer function checks for a stop at its entry, even without calls and loops.
+    // A function with more bytes of code than this checks at its entry whether the guest was stopped, even if it has no calls or loops.
     private const int UncheckedCodeBytesMax = 256;
 
     private readonly ModuleFacts _facts = new(module);

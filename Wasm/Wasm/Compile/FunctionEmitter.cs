@@ -4,7 +4,10 @@ using Wetware.Wasm.Binary;
 
 namespace Wetware.Wasm.Compile;
 
-/// <summary>Emits one function. This class emits the start, the variables and the fuel; the emitters that it owns emit the rest.</summary>
+/// <summary>
+/// Emits one function. This class emits the start, the variables and the counting of fuel (executed instructions); the emitters that it
+/// owns emit the rest.
+/// </summary>
 internal sealed class FunctionEmitter
 {
     private readonly FunctionFacts _facts;

@@ -6,8 +6,13 @@ namespace Wetware.Wasm.Compile;
 /// <param name="Calls">Whether it calls functions, including tail calls.</param>
 /// <param name="Loops">Whether it contains loops.</param>
 /// <param name="UsesMemory">Whether it contains loads or stores.</param>
-/// <param name="HiddenZeros">The integer types for which it needs a zero that the JIT does not recognise.</param>
-/// <param name="Costs">With fuel: the cost of each straight run of instructions, in order. Otherwise null.</param>
+/// <param name="HiddenZeros">
+/// The integer types for which it needs a zero that the JIT does not recognise. Adding such a zero keeps the JIT from miscompiling bit
+/// rotations.
+/// </param>
+/// <param name="Costs">
+/// If executed instructions (fuel) are counted: the cost of each straight run of instructions, in order. Otherwise null.
+/// </param>
 internal sealed record FunctionFacts(bool Calls, bool Loops, bool UsesMemory, IntegerTypes HiddenZeros, List<int>? Costs)
 {
     public static FunctionFacts Of(FunctionBody body, CompileOptions options)

@@ -3,7 +3,10 @@ using Wetware.Wasm.Runtime;
 
 namespace Wetware.Wasm.Compile;
 
-/// <summary>The IL arguments and locals of one function: the context, its parameters and locals, slots, and temporaries.</summary>
+/// <summary>
+/// The IL arguments and locals of one function: the instance context, the function's parameters and locals, slots (locals that hold
+/// operands across branches), and temporaries.
+/// </summary>
 internal sealed class FunctionFrame
 {
     private const int Types = 7;
@@ -156,7 +159,10 @@ internal sealed class FunctionFrame
         }
     }
 
-    /// <summary>Prepares zeros of these types that the JIT does not recognise as zero.</summary>
+    /// <summary>
+    /// Loads "hidden" zeros of these types from the context, so that the JIT does not know their value. Adding one prevents a faulty
+    /// optimisation of bit rotations.
+    /// </summary>
     public void ReadyZeros(IntegerTypes types)
     {
         if (types.HasFlag(IntegerTypes.I32))
@@ -181,7 +187,7 @@ internal sealed class FunctionFrame
     public void AddZero(ValType type)
     {
         var zero = type == ValType.I32 ? _zero32 : _zero64;
-        // FunctionFacts has found the same instructions, so the zero exists.
+        // FunctionFacts scanned the function for the instructions that need a hidden zero, so the zero was prepared.
         Core.Invariant.Check(zero is not null && type is ValType.I32 or ValType.I64);
         Il.Emit(OpCodes.Ldloc, zero);
         Il.Emit(OpCodes.Add);

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Bounds the IL of a module by <see cref="ModuleLimits.CompileBytesMax"/>, because nothing limits or stops the JIT within a function. The
-/// module's own size is not enough of a limit, because two bytes of WebAssembly can become 30 KB of IL.
+/// Bounds the IL of a module with <see cref="ModuleLimits.CompileBytesMax"/>, because nothing limits or stops the JIT within a function.
+/// The module's own size is not enough of a limit, because two bytes of WebAssembly can become 30 KB of IL.
 /// </summary>
 internal sealed class JitBudget(long bytesMax)
 {

@@ -6,9 +6,10 @@ using Wetware.Wasm.Validation;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Emits loads and stores. An access is in bounds if its end plus the complement of the memory's size, as a sum of 64 bits, does not
-/// overflow. Otherwise add.ovf.un throws. This keeps the check inside the expression. A branch would end the basic block, take time in the
-/// JIT, and could exceed the size up to which it optimises. The sum is not used, so the access need not wait for it.
+/// Emits loads and stores. The bounds check adds the end address of the access to the bitwise complement of the memory's size, with
+/// add.ovf.un. That 64-bit sum overflows, and so throws, exactly if the access is out of bounds. This keeps the check inside the
+/// expression. A branch would end the basic block, take time in the JIT, and could exceed the size up to which the JIT optimises. The sum
+/// is not used, so the access need not wait for it.
 /// </summary>
 internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, ModuleFacts module, FunctionFacts facts, int function)
 {
@@ -46,7 +47,8 @@ internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, Mod
         OpCodes.Stind_I4,
     ];
 
-    // For each local: the highest offset whose access has been checked on every path to here. Memories never shrink.
+    // For each local that is used as an address: the highest offset whose access has been checked on every path to here. Memories never
+    // shrink.
     private readonly Dictionary<int, ulong> _checked = [];
     private LocalBuilder? _base;
     private LocalBuilder? _bias;
@@ -131,7 +133,7 @@ internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, Mod
 
     private void LoadAddress(ulong offset, int width)
     {
-        // FunctionFacts has found this access too, so the function has loaded the address of its memory.
+        // FunctionFacts found this access in its earlier scan, so the function has loaded the address of its memory.
         Core.Invariant.Check(_base is not null && _bias is not null);
         var end = offset + (ulong)width;
         if (stack[0] is { Kind: OperandKind.Constant } constant && (uint)constant.Bits + end <= module.MemoryBytesMin)

@@ -98,7 +98,8 @@ internal sealed class ModuleCompiler
         var frame = FrameEstimate.Bytes(_module.TypeOf((uint)index), _module.Bodies[body]);
         if (frame > FrameEstimate.UncheckedBytesMax)
         {
-            // The function's frame could exceed the spare stack before its own stack check runs. So a small wrapper checks the stack first.
+            // The function's frame could exceed the spare stack that is kept below the guest's limit before its own stack check runs. So a
+            // small wrapper checks the stack first.
             var type = _module.TypeOf((uint)index);
             var inner = Define(string.Create(CultureInfo.InvariantCulture, $"{GuestTrace.LargeMethodPrefix}{index}"), type);
 

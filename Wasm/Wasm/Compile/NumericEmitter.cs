@@ -102,7 +102,8 @@ internal sealed class NumericEmitter
     /// <summary>
     /// Emits a binary operation whose operands may be bit rotations, which must stay hidden from the JIT because it miscompiles their
     /// comparison with zero. If both are rotations, the result needs hiding too, because one may be known to be zero. If only one is, the
-    /// hidden zero is added to the other operand, so that the rotation does not wait for the addition.
+    /// zero that hides it (a value that the JIT does not know) is added to the other operand, so that the rotation does not wait for the
+    /// addition.
     /// </summary>
     private void Combine(int opcode)
     {

@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Compile;
 
-/// <summary>Where an operand is.</summary>
+/// <summary>Where the value of a WebAssembly operand is at this point of the emitted code.</summary>
 internal enum OperandKind
 {
     /// <summary>On the IL evaluation stack.</summary>
@@ -12,6 +12,6 @@ internal enum OperandKind
     /// <summary>In a local that has not changed since the operand was created.</summary>
     Local,
 
-    /// <summary>In the slot of its depth and type.</summary>
+    /// <summary>In the IL local (slot) that is reserved for operands of its stack depth and type.</summary>
     Slot,
 }

@@ -5,7 +5,8 @@ namespace Wetware.Wasm.Compile;
 
 /// <summary>
 /// Moves the operands of an <see cref="OperandStack"/> from the IL stack to slots: IL locals for each depth and type. Where several paths
-/// join, all of them have put their operands into the same slots. It shares the list of operands with the stack, and keeps its invariant.
+/// join, all of them have put their operands into the same slots. This class shares the list of operands with the stack, and keeps the
+/// invariant that the operands of kind Stack are exactly the IL stack.
 /// </summary>
 internal sealed class OperandSlots(List<Operand> operands, FunctionFrame frame)
 {
@@ -26,7 +27,7 @@ internal sealed class OperandSlots(List<Operand> operands, FunctionFrame frame)
     /// <summary>
     /// Clears the IL stack, and saves operands that refer to locals, before code that several paths reach. Constants may stay.
     /// </summary>
-    /// <param name="exceptTop">The number of operands on top that stay if there are none below them on the IL stack.</param>
+    /// <param name="exceptTop">This many top operands may stay on the IL stack, unless another operand below them is on it too.</param>
     public void SpillAll(int exceptTop = 0)
     {
         var below = operands.Count - exceptTop;
@@ -44,9 +45,7 @@ internal sealed class OperandSlots(List<Operand> operands, FunctionFrame frame)
         }
     }
 
-    /// <summary>
-    /// Clears the IL stack except for the top operand, if it is the only one. Operands that refer to locals do not change.
-    /// </summary>
+    /// <summary>Empties the IL stack, unless the top operand is the only one on it. Operands that refer to locals do not change.</summary>
     public void SpillBelowTop()
     {
         if (HasStack(operands.Count - 1))
@@ -119,7 +118,7 @@ internal sealed class OperandSlots(List<Operand> operands, FunctionFrame frame)
         return true;
     }
 
-    /// <summary>Emits the copy to slots if all operands are already on the IL stack, top first.</summary>
+    /// <summary>Emits code that moves the top operands to the slots from <c>depth</c> on.</summary>
     public void MoveTop(int count, int depth)
     {
         var first = operands.Count - count;
@@ -165,7 +164,7 @@ internal sealed class OperandSlots(List<Operand> operands, FunctionFrame frame)
         }
     }
 
-    /// <summary>Emits the pending operation of the operand on top of the IL stack.</summary>
+    /// <summary>Emits the deferred operation, such as a comparison with zero, of the operand on top of the IL stack.</summary>
     public void CompleteTop(int i)
     {
         switch (operands[i].Pending)

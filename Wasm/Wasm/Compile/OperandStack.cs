@@ -4,8 +4,9 @@ namespace Wetware.Wasm.Compile;
 
 /// <summary>
 /// The WebAssembly operand stack at compile time. Operands stay on the IL stack within a basic block, so that the JIT sees whole
-/// expressions. Constants and locals are loaded only when they are used. At branches, all operands are in slots (<see
-/// cref="OperandSlots"/>). Invariant: the operands of kind Stack, bottom to top, are exactly the IL stack.
+/// expressions. Constants and locals are loaded only when they are used. At branches, all operands are in IL locals called slots
+/// (<see cref="OperandSlots"/>). A pending operation is one whose emission is deferred, so that the next instruction can absorb it.
+/// Invariant: the operands of kind Stack, bottom to top, are exactly the IL stack.
 /// </summary>
 internal sealed class OperandStack
 {
@@ -52,7 +53,7 @@ internal sealed class OperandStack
     /// Emits code that puts the top <paramref name="count"/> operands on the IL stack, in order and without pending operations, and removes
     /// them here.
     /// </summary>
-    /// <param name="count">How many.</param>
+    /// <param name="count">The number of operands.</param>
     /// <param name="alone">Whether constants below stay unloaded, because a branch follows.</param>
     public void Load(int count, bool alone = false)
     {
@@ -206,7 +207,7 @@ internal sealed class OperandStack
         return top;
     }
 
-    /// <summary>Whether an operand that is not loaded is below one that is.</summary>
+    /// <summary>Whether, from this depth up, an operand that is not on the IL stack lies below one that is.</summary>
     private bool IsMixed(int first)
     {
         var waiting = false;
@@ -234,7 +235,7 @@ internal sealed class OperandStack
             start--;
         }
 
-        // Slots below could be loaded too, but branches need them where they are.
+        // Operands in slots could be loaded too, but branches need them to stay there.
         for (var i = start; i < first; i++)
         {
             Slots.Emit(_operands[i]);

@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Compile;
 
-/// <summary>The operation that must still be emitted for an operand on the IL stack.</summary>
+/// <summary>An operation on an operand of the IL stack whose emission is deferred, so that the next instruction can absorb it.</summary>
 internal enum Pending
 {
     /// <summary>No operation is pending.</summary>

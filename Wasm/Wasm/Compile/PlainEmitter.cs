@@ -117,7 +117,7 @@ internal sealed class PlainEmitter
             return;
         }
 
-        // The order is lt, gt, le, ge, each signed and unsigned. The last two negate gt and lt.
+        // The opcodes come in the order lt, gt, le, ge, each signed and unsigned. le and ge are computed by negating gt and lt.
         var (kind, unsigned) = Math.DivRem(comparison.Opcode - Op.I32LtS, 2);
         Core.Invariant.Check(kind is >= 0 and < 4);
         var (right, left) = (_stack.Take(), _stack.Take());
@@ -304,7 +304,8 @@ internal sealed class PlainEmitter
     }
 
     /// <summary>
-    /// Calls a method. After the operands on the IL stack, it takes the context and, if it can trap, the position of the instruction.
+    /// Emits a call of a runtime helper. After the operands on the IL stack, the helper takes the instance context and, if it can trap, the
+    /// position of the instruction.
     /// </summary>
     private void CallHelper(Type home, string name, in Instruction instruction, bool sited)
     {

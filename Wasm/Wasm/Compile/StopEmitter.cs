@@ -5,8 +5,8 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Emits the checks that end a guest when it is stopped or has exhausted its stack. A stopped function returns zeros. Each call is followed
-/// by a check, so no instruction uses those zeros.
+/// Emits the checks that end a guest when the host has stopped it or it has exhausted its stack. A stopped function returns zeros. Each
+/// call is followed by a check, so no instruction uses those zeros.
 /// </summary>
 internal sealed class StopEmitter(FunctionFrame frame, int function)
 {
@@ -21,7 +21,10 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
 
     private ILGenerator Il => frame.Il;
 
-    /// <summary>Emits the check at the start of a function. It also ends a stopped guest, whose stack limit has been raised.</summary>
+    /// <summary>
+    /// Emits the stack check at the start of a function. The check also ends a stopped guest, because stopping raises the stack limit above
+    /// every frame.
+    /// </summary>
     /// <param name="offset">Where the function starts.</param>
     /// <param name="further">The bytes that must fit below the frame; null for none.</param>
     public void CheckStack(int offset, LocalBuilder? further = null)

@@ -155,6 +155,6 @@ internal sealed class Declarations(ModuleEditor editor)
         _tags.Add(section.U32());
     }
 
-    /// <summary>A list of types in the original.</summary>
+    /// <summary>A list of parameter types, by its position in the original module.</summary>
     private readonly record struct Parameters(uint Count, int Start, int Length);
 }

@@ -5,7 +5,7 @@ namespace Wetware.Wasm.Legacy;
 
 /// <summary>
 /// Rewrites one function from legacy exception handling (try, catch) to the standard form (try_table). docs/internals/programs.md shows the
-/// resulting code.
+/// resulting code. A scope is one block of the original code.
 /// </summary>
 internal sealed class FunctionTranslator(ModuleEditor editor, Declarations declared, Queue<Scope> scopes)
 {

@@ -1,6 +1,8 @@
 namespace Wetware.Wasm.Legacy;
 
-/// <summary>A block of the original code, or the function itself.</summary>
+/// <summary>
+/// A block of a function whose legacy exception handling (try, catch, delegate) is being translated, or the function itself.
+/// </summary>
 internal sealed class Scope(int opcode)
 {
     public int Opcode => opcode;
@@ -8,7 +10,9 @@ internal sealed class Scope(int opcode)
     /// <summary>The handlers of a try, in order. A null tag catches everything.</summary>
     public List<(uint? Tag, bool IsRethrown)> Handlers { get; } = [];
 
-    /// <summary>The scope that first sees what is thrown in the current part of this one: a try, a try_table, or the function.</summary>
+    /// <summary>
+    /// The innermost scope that receives an exception thrown in this scope's current body or handler: a try, a try_table, or the function.
+    /// </summary>
     public Scope? Catcher { get; set; }
 
     /// <summary>Where a try that ends with delegate sends its exceptions.</summary>
@@ -16,7 +20,7 @@ internal sealed class Scope(int opcode)
 
     public bool IsTarget { get; set; }
 
-    /// <summary>The depth of the new block to which its branches go.</summary>
+    /// <summary>The depth, in the translated code, of the block that branches to this scope target.</summary>
     public int Label { get; set; }
 
     /// <summary>The depth of the new block that receives delegated exceptions.</summary>

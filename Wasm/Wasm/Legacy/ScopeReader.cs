@@ -3,8 +3,8 @@ using Wetware.Wasm.Binary;
 namespace Wetware.Wasm.Legacy;
 
 /// <summary>
-/// Finds the scopes of a function and checks their structure. This needs its own pass: a try_table lists its handlers at its start, but a
-/// legacy try reveals them only after its body.
+/// Finds the scopes (blocks) of a function that uses legacy exception handling, and checks their structure. This needs its own pass: a
+/// try_table lists its handlers at its start, but a legacy try reveals them only after its body.
 /// </summary>
 internal static class ScopeReader
 {

@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Wetware.Wasm.Platform;
 
 /// <summary>
-/// Operations on files that differ between systems. Linux has all of them. Elsewhere, the inode is a hash of the path, and hard links and
-/// the times of links are not supported.
+/// Operations on files that differ between systems. All of them work on Linux. Elsewhere, the inode is a hash of the path, and hard links
+/// and the times of links are not supported.
 /// </summary>
 internal static class HostFiles
 {

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Wasm.Platform;
 
 /// <summary>
-/// Counts the memory mappings of guests. Linux limits them for each process, and the runtime ends the process if it cannot get one for
-/// itself. So guests get four fifths. Safe for concurrent use.
+/// Counts the memory mappings of guests. Linux limits them for each process, and the .NET runtime ends the process if it cannot get one for
+/// itself. So guests may use only four fifths of the limit. Safe for concurrent use.
 /// </summary>
 internal sealed class MappingBudget(long countMax)
 {

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Wetware.Wasm.Platform;
 
 /// <summary>
-/// A path below a folder that leads through no link, even if another process replaces a component by one. Linux opens each component, and
-/// names the last by its descriptor. On other systems, it is the plain path.
+/// A path below a folder that passes through no symbolic link, even if another process replaces a component by a link. On Linux, each
+/// component is opened in turn, and the path refers to the last one's descriptor. On other systems, it is the plain path.
 /// </summary>
 internal sealed class PinnedPath : IDisposable
 {

@@ -11,7 +11,8 @@ namespace Wetware.Wasm.Platform;
 internal readonly unsafe partial struct SignalStack : IDisposable
 {
     /// <summary>
-    /// The size of the signal stack in bytes. Wasmtime would replace a smaller one, and the runtime would then never release its own.
+    /// The size of the signal stack in bytes. Wasmtime would replace a smaller signal stack, and the .NET runtime would then never release
+    /// its own.
     /// </summary>
     public const int Bytes = 256 << 10;
 
@@ -23,7 +24,9 @@ internal readonly unsafe partial struct SignalStack : IDisposable
 
     private readonly Description _previous;
 
-    /// <param name="start">The lowest address of the part. The thread must not use it for anything else.</param>
+    /// <param name="start">
+    /// The lowest address of the part of the thread's stack that becomes the signal stack. The thread must not use it for anything else.
+    /// </param>
     public SignalStack(nuint start)
     {
         var own = new Description(start, 0, Bytes);

@@ -148,7 +148,7 @@ internal static class Arithmetic
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SelectUnlessNegative(int first, int second, long difference) => SelectIfNegative(second, first, difference);
 
-    /// <summary>Selects by <c>value == 0</c>. If the value is one bit, it is the condition itself.</summary>
+    /// <summary>Selects by <c>value == 0</c>. A value that is only 0 or 1 serves as the condition directly.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SelectIfZero(int first, int second, int value) => Select(second, first, value);
 
@@ -168,7 +168,7 @@ internal static class Arithmetic
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static T SelectAny<T>(T first, T second, int condition) => condition != 0 ? first : second;
 
-    /// <summary>Subtracts the cost of instructions from the fuel before they run.</summary>
+    /// <summary>Subtracts the cost of instructions from the fuel (the guest's instruction budget) before they run.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Burn(InstanceContext context, long cost, int function, int offset)
     {
@@ -180,7 +180,9 @@ internal static class Arithmetic
         }
     }
 
-    /// <summary>Charges a bulk instruction one unit for each byte or element. The segments of a new instance are free.</summary>
+    /// <summary>
+    /// Charges a bulk instruction one unit for each byte or element. Copying the segments into a new instance costs no fuel.
+    /// </summary>
     public static void BurnBulk(InstanceContext context, uint count, int function, int offset)
     {
         if (context.CountsFuel && function >= 0)
@@ -189,7 +191,9 @@ internal static class Arithmetic
         }
     }
 
-    /// <summary>The callee of an indirect call, after the three checks of the specification.</summary>
+    /// <summary>
+    /// The callee of an indirect call, after checking that the index is in the table, the element is not null, and the type matches.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static FuncRef Callee(object?[] elements, int index, long key, InstanceContext context, int function, int offset)
     {
@@ -207,7 +211,9 @@ internal static class Arithmetic
         return callee;
     }
 
-    /// <summary>Like <see cref="Callee"/>, for types that are too long for a key.</summary>
+    /// <summary>
+    /// Like <see cref="Callee"/>, for function types that cannot be encoded as one number (a key), and so are compared in full.
+    /// </summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static FuncRef LongCallee(object?[] elements, int index, int type, InstanceContext context, int function, int offset)
     {

@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Runtime;
 
-/// <summary>The target of a typed delegate for an exported function.</summary>
+/// <summary>The target object of a typed delegate that calls an exported function.</summary>
 internal sealed class BoundExport(Store store, FuncRef function)
 {
     public readonly Store Store = store;

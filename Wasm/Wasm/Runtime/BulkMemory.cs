@@ -1,6 +1,8 @@
 namespace Wetware.Wasm.Runtime;
 
-/// <summary>The memory.* instructions. Long copies are split into parts, so that a stopped guest can skip the rest.</summary>
+/// <summary>
+/// The memory.* instructions. Long copies are split into parts, so that a guest that the host has stopped can skip the rest.
+/// </summary>
 internal static unsafe class BulkMemory
 {
     // At 5 GB/s, a part takes 1 ms. Stopping a guest may take 10 ms.

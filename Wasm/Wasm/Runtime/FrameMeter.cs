@@ -4,13 +4,13 @@ using Wetware.Core.Threading;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// Measures the frame of a large function, whose estimate can be a thousand times too high. It enters the function on a thread with
-/// room for the estimate, as a stopped guest. The function returns before its first instruction, and notes the depth of the stack.
-/// The JIT compiles a guest's function only once, so the frame stays as measured.
+/// Measures the stack frame of a large function, whose estimate can be a thousand times too high. It calls the function on a thread with
+/// enough stack for the estimate, with the stop flag already set. The function then records the depth of the stack, and returns before its
+/// first instruction. The JIT compiles a guest's function only once, so the frame stays as measured.
 /// </summary>
 internal static unsafe class FrameMeter
 {
-    // For the JIT, which compiles the function on that thread.
+    // Extra stack for the JIT, which compiles the function on the measuring thread.
     private const int SpareBytes = 8 << 20;
 
     public static int Bytes(ref int known, nint entry, int estimate) => known != 0 ? known : known = Measure(entry, estimate);
@@ -25,7 +25,10 @@ internal static unsafe class FrameMeter
         return bytes;
     }
 
-    /// <summary>Null if the JIT refuses the function. The real call then reports that on the guest's thread.</summary>
+    /// <summary>
+    /// Calls the function, and returns the size of its frame. Null if the JIT refuses the function; the real call then reports that on the
+    /// guest's thread.
+    /// </summary>
     private static int? Enter(nint entry)
     {
         byte here;

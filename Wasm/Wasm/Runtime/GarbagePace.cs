@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// Decides when guests must sleep, because their garbage causes one long GC pause after another. Their stacks make collections long, and
-/// their exceptions and host calls allocate. One thread at a time uses it.
+/// Decides when guests must sleep, because their garbage causes one long GC pause after another. The guests' deep stacks make collections
+/// long, and their exceptions and host calls allocate. One thread at a time uses it.
 /// </summary>
 internal sealed class GarbagePace
 {

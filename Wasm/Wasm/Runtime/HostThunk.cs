@@ -5,8 +5,8 @@ using System.Reflection.Emit;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// The code with which emitted code calls a delegate like a function of an instance. It takes a <see cref="HostContext"/> instead of a
-/// guest function's context. There is one thunk per delegate type, and it is never unloaded.
+/// An adapter that lets emitted code call a host's delegate as if it were a guest function. It takes a <see cref="HostContext"/> instead of
+/// a guest function's context. There is one thunk per delegate type, and it is never unloaded.
 /// </summary>
 internal sealed class HostThunk
 {

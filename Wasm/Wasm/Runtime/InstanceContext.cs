@@ -10,7 +10,8 @@ internal unsafe class InstanceContext
     public byte* MemoryBase;
 
     /// <summary>
-    /// The complement of memory 0's size. Invariant: adding the end of an access overflows 64 bits exactly if the access is out of bounds.
+    /// The bitwise complement of memory 0's size. Invariant: adding the end address of an access overflows 64 bits exactly if the access is
+    /// out of bounds.
     /// </summary>
     public ulong MemoryBias = ulong.MaxValue;
 
@@ -69,7 +70,9 @@ internal unsafe class InstanceContext
 
     public Tag[] Tags = [];
 
-    /// <summary>The exception for which the running function seeks a handler. Invariant: null whenever guest code runs.</summary>
+    /// <summary>
+    /// The exception for which the running function is searching for a handler. Invariant: null whenever guest code runs.
+    /// </summary>
     public Thrown? Thrown;
 
     /// <summary>Keeps the targets of <see cref="Globals"/> and <see cref="GlobalSlots"/> alive.</summary>
@@ -78,7 +81,7 @@ internal unsafe class InstanceContext
     /// <summary>The instance of this context; null for a host function's.</summary>
     public Instance? Instance;
 
-    /// <summary>Null while a frame is measured.</summary>
+    /// <summary>The store of the instance; null in the dummy context with which a function's frame size is measured.</summary>
     public Store? Store;
 
     /// <summary>The depth of the stack when the guest was last stopped.</summary>

@@ -107,7 +107,10 @@ internal static unsafe class Instantiation
         return Matches(item is FuncRef function && function.Type.Equals(wanted), import, (item as FuncRef)!);
     }
 
-    /// <summary>Creates the tables and the memory. Returns true if the memory already contains the active segments.</summary>
+    /// <summary>
+    /// Creates the tables and the memory. Returns true if the memory already contains the active data segments, because it maps them
+    /// copy-on-write.
+    /// </summary>
     private static bool Own(Store store, CompiledModule module, InstanceContext context)
     {
         var definition = module.Definition;

@@ -5,13 +5,14 @@ using Wetware.Wasm.Binary;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// The initial content of a module's memory, from its data segments. It is in an unnamed file that every instance maps as its own copy: a
+/// The initial content of a module's memory, from its data segments. It is in an unnamed file that every instance maps copy-on-write: a
 /// page is copied at an instance's first write to it. Created once per module. Only Linux has such files; on other systems, the segments
 /// are copied.
 /// </summary>
 internal sealed partial class MemoryImage
 {
-    // Copying a page makes the system allocate it, which costs as much as mapping the image once.
+    // The least data for which an image is created. Copying one page makes the system allocate it, which costs as much as mapping the
+    // image.
     private const long DataBytesMin = 4 << 10;
 
     private const uint CloseOnExec = 1;
@@ -24,7 +25,7 @@ internal sealed partial class MemoryImage
         Bytes = bytes;
     }
 
-    /// <summary>The size of the image in bytes, from the start of the memory, in whole pages of the machine.</summary>
+    /// <summary>The size of the image in bytes, from the start of the memory, in whole pages of the operating system.</summary>
     public nuint Bytes { get; }
 
     /// <summary>The descriptor. It is open as long as the image is reachable.</summary>
@@ -68,7 +69,9 @@ internal sealed partial class MemoryImage
         }
     }
 
-    /// <summary>The end of the last segment; null if some may not fit, or if an image is not worthwhile.</summary>
+    /// <summary>
+    /// The end address of the last data segment; null if a segment may not fit in the memory, or if an image is not worthwhile.
+    /// </summary>
     private static ulong? End(ModuleDefinition module)
     {
         var (end, sum) = (0UL, 0L);

@@ -80,7 +80,9 @@ internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDispo
         return true;
     }
 
-    /// <summary>Maps a copy of an image to the start of the range. Pages are copied at the first write.</summary>
+    /// <summary>
+    /// Maps a module's initial data (its image) copy-on-write at the start of the range. Pages are copied at the first write.
+    /// </summary>
     public void Place(MemoryImage image)
     {
         Core.Invariant.Check(image.Bytes <= _committed);

@@ -36,7 +36,7 @@ internal static class Results
         return types;
     }
 
-    /// <summary>Emits the store of a further result. Argument 0 is the context.</summary>
+    /// <summary>Emits the store of a result after the first. Argument 0 of the method must be the instance context.</summary>
     public static void Store(ILGenerator il, ValType type, int index, Action value)
     {
         il.Emit(OpCodes.Ldarg_0);
@@ -54,7 +54,7 @@ internal static class Results
         Indirect(il, type, store: true);
     }
 
-    /// <summary>Emits the load of a further result. <paramref name="context"/> emits the context.</summary>
+    /// <summary>Emits the load of a result after the first. <paramref name="context"/> emits the load of the instance context.</summary>
     public static void Load(ILGenerator il, ValType type, int index, Action context)
     {
         context();

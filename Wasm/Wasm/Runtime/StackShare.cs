@@ -1,12 +1,12 @@
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>A store's share of the stack budget that it has in common with other guests.</summary>
-/// <param name="stacks">The shared stack.</param>
+/// <param name="stacks">The shared budget.</param>
 /// <param name="stackBytes">The store's own limit.</param>
 /// <param name="evict">Stops the store. Called on the thread of another guest.</param>
 internal sealed class StackShare(GuestStacks stacks, int stackBytes, Action evict)
 {
-    /// <summary>Bytes of stack that a guest has without a share. Most programs wait with less.</summary>
+    /// <summary>Bytes of stack that a guest has without a share. Most programs use less while they wait.</summary>
     public const int FreeBytes = 8 << 10;
 
     /// <summary>Bytes by which a share changes, so that few calls take the lock.</summary>
@@ -15,10 +15,10 @@ internal sealed class StackShare(GuestStacks stacks, int stackBytes, Action evic
     // The budget of all guests together, as a number of full stacks. By default, that is 130,000 of the smallest frames.
     private const long Stacks = 4;
 
-    /// <summary>What all guests together may use before this one can be evicted.</summary>
+    /// <summary>The bytes of stack that all guests together may use before this one can be stopped (evicted).</summary>
     public long TotalBytesMax { get; } = Stacks * Math.Max(stackBytes, StoreOptions.Default.StackBytes);
 
-    /// <summary>What the store may use besides <see cref="FreeBytes"/>.</summary>
+    /// <summary>The bytes of stack that the store may use besides <see cref="FreeBytes"/>.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Resizes the share to just fit the used stack. This may evict stores, including this one.</summary>

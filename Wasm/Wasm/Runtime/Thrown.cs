@@ -4,8 +4,9 @@ using Wetware.Core;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// An exception of a guest, and what emitted code does with it. Within a function, it is in <see cref="InstanceContext.Thrown"/>. Between
-/// functions, it travels in a trap, which is what the host sees if no guest catches it.
+/// An exception that a guest threw, with the methods that emitted code calls to handle it. Within a function, it is in
+/// <see cref="InstanceContext.Thrown"/>. Between functions, it travels inside a <c>TrapException</c>, which is what the host sees if no
+/// guest catches it.
 /// </summary>
 internal sealed class Thrown(Tag tag)
 {

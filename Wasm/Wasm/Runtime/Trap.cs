@@ -13,7 +13,10 @@ internal static class Trap
     public static Exception Unreachable(InstanceContext context, int function, int offset) =>
         Make(TrapKind.Unreachable, context, function, offset);
 
-    /// <summary>Called when a frame reaches below the stack limit. Returns false if the guest is stopped, and must return.</summary>
+    /// <summary>
+    /// Called when a frame reaches below the current stack limit, to enlarge the guest's share of the stack. Returns false if the guest is
+    /// stopped, and must return.
+    /// </summary>
     /// <exception cref="TrapException">The guest has used its whole stack.</exception>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static bool Deepen(nuint address, InstanceContext context, int function, int offset) =>

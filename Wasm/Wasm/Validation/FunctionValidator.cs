@@ -41,7 +41,8 @@ internal sealed class FunctionValidator
         }
         catch (ModuleException refusal) when (refusal.Fault == ModuleFault.Invalid)
         {
-            // Bytes that cannot be decoded are malformed, even if there are other errors.
+            // Decode the rest of the body first: if it cannot be decoded, the module must be reported as malformed, even if it is invalid
+            // too.
             Scan(definition);
             throw;
         }

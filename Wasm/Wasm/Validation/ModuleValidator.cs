@@ -92,7 +92,8 @@ internal static class ModuleValidator
             throw Invalid(0, "non-empty tag result type");
         }
 
-        // Exceptions live on the host's heap. A guest could fill it by storing them in tables, or by nesting them in each other.
+        // Exceptions live on the .NET heap, so limit them. A guest could fill that heap by storing them in tables, or by nesting them in
+        // each other.
         types.ForEach(static type => Within(type.Parameters.Length, ModuleLimits.TagParametersMax, nameof(ModuleLimits.TagParametersMax)));
         if (
             types.Exists(static type => type.Parameters.Contains(ValType.ExnRef))
@@ -241,7 +242,7 @@ internal static class ModuleValidator
                 module.DeclaredReferences.Add(expression.Index);
                 return ValType.FuncRef;
             case Op.GlobalGet:
-                // Constant expressions can only use the first globals, and only immutable ones are constant.
+                // A constant expression can only read globals with an index below the given count, and only immutable ones.
                 if (expression.Index >= (uint)globals)
                 {
                     throw Invalid(expression.Offset, $"unknown global {expression.Index}");

@@ -13,7 +13,7 @@ internal static class SimdSignatures
 {
     private const int Codes = 256;
 
-    /// <summary>From this opcode on, every instruction is a method.</summary>
+    /// <summary>From this opcode on, every vector instruction is implemented by one method.</summary>
     private const int FirstPlain = 0x60;
 
     private static readonly Type[] Homes =

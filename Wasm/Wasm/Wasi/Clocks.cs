@@ -10,7 +10,8 @@ internal sealed class Clocks(TimeProvider time)
     private const int ProcessTime = 2;
     private const int ThreadTime = 3;
 
-    // The flags of one time. Those for the time of access come first, then those for the time of modification.
+    // The two flag bits for one timestamp: set it to the given value, or to the current time. Bits 0 and 1 are for the access time, and
+    // bits 2 and 3 for the modification time.
     private const int Given = 1;
     private const int Current = 2;
     private const int Both = Given | Current;
@@ -29,7 +30,7 @@ internal sealed class Clocks(TimeProvider time)
             _ => null,
         };
 
-    /// <summary>Sets the times of a file as the flags say. Null keeps a time.</summary>
+    /// <summary>Sets the times of a file as the flags say. The callback gets null for a time that must not change.</summary>
     public Errno SetTimes(long accessed, long modified, int flags, Action<long?, long?> set)
     {
         if ((flags & Both) == Both || flags >>> 2 >= Both)

@@ -46,7 +46,7 @@ internal abstract class Descriptor
         return Errno.BadF;
     }
 
-    /// <summary>Sets times in nanoseconds since 1970. Null keeps one.</summary>
+    /// <summary>Sets the access and modification times, in nanoseconds since 1970. Null leaves that time unchanged.</summary>
     public virtual void SetTimes(long? accessed, long? modified) => throw new NotSupportedException();
 
     public virtual void Flush() { }

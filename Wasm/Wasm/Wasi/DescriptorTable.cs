@@ -10,7 +10,7 @@ internal sealed class DescriptorTable(int countMax)
     public void Set(int number, Descriptor descriptor) => _descriptors.Add(number, descriptor);
 
     /// <summary>
-    /// Runs an operation if the descriptor exists, is of the right kind and has the rights. Its failure is an error number.
+    /// Runs an operation if the descriptor exists, is of the right kind and has the rights. Returns a failure as a WASI error number.
     /// </summary>
     public Errno Use<T>(int number, Rights needed, Func<T, Errno> operation)
         where T : Descriptor => Use(number, needed, operation, static (T descriptor, Func<T, Errno> run) => run(descriptor));

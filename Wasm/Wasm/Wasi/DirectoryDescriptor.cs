@@ -3,8 +3,11 @@ using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>A preopened folder, or one that was opened inside it. Relative paths are resolved below it and never leave its root.</summary>
-/// <param name="root">The preopened folder on this machine, with links resolved.</param>
+/// <summary>
+/// A preopened folder (one that the host granted to the guest), or one that was opened inside it. Relative paths are resolved below it and
+/// never leave its root.
+/// </summary>
+/// <param name="root">The preopened folder on this host, with links resolved.</param>
 /// <param name="inside">The components of the path from there to this folder.</param>
 /// <param name="writable">Whether the guest can change its content.</param>
 /// <param name="guestName">The guest's name for a preopened folder; otherwise null.</param>
@@ -23,8 +26,8 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
     public string? GuestName { get; } = guestName;
 
     /// <summary>
-    /// Whether a component of the path has become a link. None was when the folder was opened. A guest could move the folder and replace it
-    /// by a link that leads outside.
+    /// Whether a component of the path has become a link. No component was a link when the folder was opened. A guest could move the folder
+    /// and replace it by a link that leads outside.
     /// </summary>
     public bool IsReplaced
     {
@@ -51,7 +54,10 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
         }
     }
 
-    /// <summary>The names of the listing in progress. A cookie is an index, so it stays valid while the guest removes entries.</summary>
+    /// <summary>
+    /// The names of the listing in progress. The guest's position in the listing (its cookie) is an index into these names, so it stays
+    /// valid while the guest removes entries.
+    /// </summary>
     public string[]? Listing { get; set; }
 
     /// <summary>Updates this folder's path after the guest has renamed the folder or one of its ancestors.</summary>

@@ -3,8 +3,8 @@ using System.IO.Enumeration;
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
-/// The size limit of a folder that only one guest changes. Growth is charged at once. Freed room is found by measuring the folder when a
-/// charge does not fit. Only the guest's thread uses it.
+/// The size limit of a folder that only one guest changes. Growth is charged at once. Freed space is not tracked: when a charge does not
+/// fit, the folder is measured again. Only the guest's thread uses it.
 /// </summary>
 /// <param name="root">The folder.</param>
 /// <param name="bytesMax">The limit.</param>
@@ -14,7 +14,9 @@ internal sealed class FolderQuota(string root, long bytesMax, Action<bool> chang
     /// <summary>What each file, folder and link costs beside its length: a block of the disk.</summary>
     private const long EntryBytes = 4096;
 
-    /// <summary>Bytes of a path below the root. The host could neither measure nor delete a much longer one.</summary>
+    /// <summary>
+    /// The maximum length in bytes of a path below the root. The host could neither measure nor delete a much longer one.
+    /// </summary>
     private const int PathBytesMax = 512;
 
     private const int NoSpace = 28;

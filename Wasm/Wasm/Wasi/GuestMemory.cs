@@ -15,7 +15,7 @@ internal readonly struct GuestMemory(IInstance instance)
 
     public bool Span(int address, int count, out Span<byte> span) => instance.TrySpan((uint)address, (uint)count, out span);
 
-    /// <summary>Writes a filestat.</summary>
+    /// <summary>Writes a WASI filestat structure.</summary>
     public Errno Write(int address, in FileStatus status)
     {
         if (!Span(address, StatusBytes, out var span))

@@ -5,8 +5,8 @@ namespace Wetware.Wasm.Wasi;
 
 /// <summary>
 /// Standard input. If the guest made it non-blocking, a read does not wait, and the guest waits in poll_oneoff. A poll must read ahead to
-/// detect input. The next read returns that input. A wait for the stream ends when the guest is stopped, even if the stream's read cannot
-/// be cancelled, unless it blocks.
+/// detect input. The next read returns that input. Stopping the guest ends a wait for the stream, even if the stream's read cannot be
+/// cancelled, unless <c>blocks</c> selects blocking reads.
 /// </summary>
 [SuppressMessage(
     "Design",

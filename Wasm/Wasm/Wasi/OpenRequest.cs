@@ -3,8 +3,8 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
-/// The arguments of path_open. Of the requested rights, only reading and writing count, because programs that were tested with other
-/// runtimes request too few of the others.
+/// The arguments of path_open. Of the requested rights, only reading and writing are considered, because programs that were tested with
+/// other runtimes request too few of the others.
 /// </summary>
 internal readonly struct OpenRequest(int how, Rights rights, int flags)
 {
@@ -81,7 +81,8 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
     }
 
     /// <summary>
-    /// A link may have appeared at the path since it was checked. Neither an exclusive creation nor a pinned path follows it.
+    /// A link may have appeared at the path since it was checked. Neither an exclusive creation nor a PinnedPath, which holds each
+    /// component open, follows that link.
     /// </summary>
     private static Microsoft.Win32.SafeHandles.SafeFileHandle OpenFile(ResolvedPath place, FileMode mode, FileAccess access, bool isNew)
     {

@@ -146,7 +146,7 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
 
     private Errno Open(GuestMemory memory, ResolvedPath place, OpenRequest request, int result)
     {
-        // Checked before the file is opened. If there is no room for the result, no descriptor may stay open.
+        // Check the result's address before the file is opened, so that a bad address leaves no descriptor open.
         if (!memory.Write32(result, -1))
         {
             return Errno.Fault;
@@ -169,6 +169,6 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
         return memory.Write32(result, fd) ? Errno.Success : Errno.Fault;
     }
 
-    /// <summary>A path in a guest's memory. A function without lookup flags works on a link itself.</summary>
+    /// <summary>A path in a guest's memory. A function without lookup flags works on a link itself, not on its target.</summary>
     private readonly record struct GuestPath(IInstance Guest, int Fd, int Address, int Count, int? Lookup = null);
 }

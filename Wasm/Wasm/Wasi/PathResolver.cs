@@ -39,7 +39,7 @@ internal static class PathResolver
         {
             if (component is "." or "..")
             {
-                // A folder that was opened inside a preopened one has its own root: only its content was granted.
+                // ".." may not leave the folder at which the path starts, even if that lies inside a larger preopened folder.
                 var depth = component == "." ? inside.Count : inside.Count - 1;
                 if (depth < folder.Inside.Length)
                 {

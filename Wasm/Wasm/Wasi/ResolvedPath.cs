@@ -11,10 +11,12 @@ internal sealed record ResolvedPath(DirectoryDescriptor Folder, string[] Inside,
 {
     public string Host => Inside is [.., var last] ? Path.Combine(Parent, last) : Parent;
 
-    /// <summary>What is there; null for nothing.</summary>
+    /// <summary>The status of the file, folder or link at this place; null if nothing is there.</summary>
     public FileStatus? Status => HostFiles.Status(Host);
 
-    /// <summary>Whether it is the folder where the path started, which the guest cannot remove or rename through itself.</summary>
+    /// <summary>
+    /// Whether it is the folder where the path started, which the guest cannot remove or rename through that folder's own descriptor.
+    /// </summary>
     public bool IsStart => Inside.Length == Folder.Inside.Length;
 
     /// <summary>Success if a file or link can be created there.</summary>

@@ -1,9 +1,9 @@
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
-/// Module "ww": sock_read(buffer, length, &amp;count), sock_write(buffer, length, &amp;count), sock_close(). Each returns an error number
-/// and never blocks. After EAGAIN, wait in poll_oneoff on descriptor <see cref="WasiProcess.SocketDescriptorNumber"/>. A read of 0 bytes is
-/// the end.
+/// The host functions that a guest imports from the module "ww": sock_read(buffer, length, &amp;count), sock_write(buffer, length,
+/// &amp;count), sock_close(). Each returns an error number and never blocks. After EAGAIN, wait in poll_oneoff on descriptor
+/// <see cref="WasiProcess.SocketDescriptorNumber"/>. A read of 0 bytes is the end.
 /// </summary>
 internal sealed class SocketFunctions(DescriptorTable descriptors)
 {

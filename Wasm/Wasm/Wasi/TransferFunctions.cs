@@ -75,7 +75,7 @@ internal sealed class TransferFunctions(DescriptorTable descriptors)
                 return errno;
             }
 
-            // A read with some data does not wait for more.
+            // Stop at the first buffer that is not filled, so that a read which has some data does not wait for more.
             if (errno != Errno.Success || moved < buffer.Length || total == TransferBytesMax || (isRead && !open.CanRead))
             {
                 break;
@@ -113,7 +113,7 @@ internal sealed class TransferFunctions(DescriptorTable descriptors)
                 _ => -1,
             };
 
-            // A sum that overflows is negative too.
+            // If the sum overflows, it becomes negative, so this check covers that too.
             if (from < 0 || from + offset < 0)
             {
                 return Errno.Inval;
@@ -129,7 +129,8 @@ internal sealed class TransferFunctions(DescriptorTable descriptors)
         );
 
     /// <summary>
-    /// Writes directory entries from the cookie on. The last one may be cut, so that the guest asks again with a larger buffer.
+    /// Writes directory entries from the position <c>cookie</c> on. The last one may be cut, so that the guest asks again with a larger
+    /// buffer.
     /// </summary>
     private static int Fill(DirectoryDescriptor folder, long cookie, Span<byte> space)
     {

@@ -28,7 +28,7 @@ public sealed record WasiOptions
     public Stream Error { get; init; } = Stream.Null;
 
     /// <summary>
-    /// Whether the guest's thread blocks in the three streams. That is faster, but a stop does not end such a wait.
+    /// Whether the three standard streams are used with blocking calls. That is faster, but stopping the guest does not end such a call.
     /// </summary>
     public bool BlocksInStreams { get; init; }
 
@@ -38,7 +38,7 @@ public sealed record WasiOptions
     /// <summary>Fills a buffer with random bytes.</summary>
     public Action<byte[]> Random { get; init; } = static buffer => RandomNumberGenerator.Fill(buffer);
 
-    /// <summary>The socket of module "ww"; null for none.</summary>
+    /// <summary>The socket that the guest reaches through its imports from the module "ww"; null for none.</summary>
     public IGuestSocket? Socket { get; init; }
 
     internal void Validate()

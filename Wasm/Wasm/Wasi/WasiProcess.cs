@@ -1,8 +1,8 @@
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
-/// WASI preview 1 for one guest, and module "ww" if there is a socket. Pass it to an instance with <see cref="Define"/>, run the instance
-/// with <see cref="Run"/>, and dispose this object, which closes the guest's open descriptors.
+/// WASI preview 1 for one guest, and Wetware's socket functions (the import module "ww") if there is a socket. Pass it to an instance with
+/// <see cref="Define"/>, run the instance with <see cref="Run"/>, and dispose this object, which closes the guest's open descriptors.
 /// </summary>
 public sealed class WasiProcess : IDisposable
 {
@@ -18,7 +18,7 @@ public sealed class WasiProcess : IDisposable
     /// </summary>
     public const int SocketDescriptorNumber = 1000;
 
-    /// <summary>Bytes of a path.</summary>
+    /// <summary>The maximum length of a path in bytes.</summary>
     internal const int PathBytesMax = 4096;
 
     private readonly DescriptorTable _descriptors;

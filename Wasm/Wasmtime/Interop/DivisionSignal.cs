@@ -5,7 +5,8 @@ namespace Wetware.Wasmtime.Interop;
 /// <summary>Keeps an integer division by zero in the host application a catchable exception, instead of a crash.</summary>
 /// <remarks>
 /// Wasmtime's first engine takes over SIGFPE, runs its handler on the thread's small signal stack, and passes on the signals of other code.
-/// The runtime's handler expects the thread's own stack, on which it throws. It overflows the signal stack, and the process ends.
+/// The .NET runtime's handler expects the thread's own stack, on which it throws. On the signal stack, that handler overflows, and the
+/// process ends.
 /// </remarks>
 internal static partial class DivisionSignal
 {

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Wasmtime.Interop;
 
-/// <summary>An object of the library. It is deleted when this is disposed or collected, so its user must keep this alive.</summary>
+/// <summary>
+/// Owns an object of the native Wasmtime library. The object is deleted when this handle is disposed or collected, so keep the handle alive
+/// while the object is in use.
+/// </summary>
 internal sealed class Owned : SafeHandle
 {
     private readonly Action<nint> _delete;

@@ -87,7 +87,7 @@ internal static class SimdConvert
     public static Vector128<uint> AddPairs(Vector128<ushort> a) =>
         Vector128.ShiftRightLogical(a.AsUInt32(), 16) + (a.AsUInt32() & Vector128.Create(0xffffu));
 
-    /// <summary>The rounded fixed-point product. The only overflow, for two lowest numbers, is corrected.</summary>
+    /// <summary>The rounded fixed-point product. The only overflow, when both factors are -32768, saturates.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<short> Q15Multiply(Vector128<short> a, Vector128<short> b)
     {

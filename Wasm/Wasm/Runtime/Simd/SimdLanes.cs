@@ -97,7 +97,10 @@ internal static class SimdLanes
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> ReplaceDouble(Vector128<byte> a, double b, int lane) => a.AsDouble().WithElement(lane, b).AsByte();
 
-    /// <summary>One instruction. On x64, an index gives zero if its top bit is set; elsewhere, if it is 16 or more.</summary>
+    /// <summary>
+    /// Selects bytes by index, with one processor instruction. On x64, an index gives zero if its top bit is set; elsewhere, if it is 16 or
+    /// more.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector128<byte> Pick(Vector128<byte> a, Vector128<byte> indices) =>
         Ssse3.IsSupported ? Ssse3.Shuffle(a, indices) : Vector128.Shuffle(a, indices);

@@ -4,7 +4,8 @@ using System.Runtime.Intrinsics;
 namespace Wetware.Wasm.Runtime.Simd;
 
 /// <summary>
-/// The operations of vector loads on the loaded number. They are not instructions themselves; the compiler refers to them by name.
+/// The second half of the vector loads: each widens, repeats or zero-extends the scalar that was loaded. They are not instructions
+/// themselves; the compiler refers to them by name.
 /// </summary>
 internal static class SimdLoad
 {
