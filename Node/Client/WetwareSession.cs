@@ -275,7 +275,7 @@ public sealed class WetwareSession
     /// Opens a copy without the placement groups that do not answer, which its <see cref="RemoteBackup.Warnings"/> name. Those groups are
     /// empty after a restore.
     /// </summary>
-    /// <exception cref="WetwareException">The node refused the call or was lost, or the first group has no quorum.</exception>
+    /// <exception cref="WetwareException">The node refused the call or was lost, or group 1 has no quorum.</exception>
     public Task<RemoteBackup> OpenPartialBackupAsync(CancellationToken cancellationToken = default) =>
         RpcFailures.TranslateAsync(
             async () =>

@@ -32,7 +32,7 @@ public sealed class ProcessClient
     internal ProcessClient(Executor.Client executor)
         : this(() => executor) { }
 
-    /// <param name="executor">Returns the executor of the current node.</param>
+    /// <param name="executor">Returns the executor (the capability that starts programs) of the current node.</param>
     internal ProcessClient(Func<Executor.Client> executor) => _executor = executor;
 
     /// <summary>Starts a program.</summary>

@@ -6,8 +6,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Encodes and decodes detached programs. A number that is out of range is encoded as one that is still out of range, so that the node
-/// refuses it.
+/// Encodes and decodes detached programs (those that the cluster keeps running). A number that is out of range is encoded as one that is
+/// still out of range, so that the node refuses it.
 /// </summary>
 internal static class ProgramCodec
 {

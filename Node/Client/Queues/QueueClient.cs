@@ -196,12 +196,12 @@ public sealed class QueueClient : IQueueClient
 
     /// <summary>All queues, ordered by placement group, and within each group the oldest first.</summary>
     /// <remarks>The queues of a group that does not answer for ten seconds are not <see cref="QueueInfo.IsAvailable"/>.</remarks>
-    /// <exception cref="WetwareException">The first group has no quorum.</exception>
+    /// <exception cref="WetwareException">Group 1 has no quorum.</exception>
     public Task<IReadOnlyList<QueueInfo>> ListAsync(CancellationToken cancellationToken = default) =>
         Commands.RetryAsync(commands => QueueLister.ListAsync(commands, QueueLister.Patient, cancellationToken));
 
     /// <summary>Like <see cref="ListAsync"/>, but waits only two seconds for a placement group, and then names its queues as missing.</summary>
-    /// <exception cref="WetwareException">The first group has no quorum.</exception>
+    /// <exception cref="WetwareException">Group 1 has no quorum.</exception>
     public async Task<QueueListing> ListAvailableAsync(CancellationToken cancellationToken = default)
     {
         var all = await Commands

@@ -101,7 +101,7 @@ internal sealed class OfflineCluster : IDisposable
 
         var done = 0L;
         var total = _groups.Values.Sum(static group => group.State.Bytes);
-        // Write the first group last, so that the node does not count as a member if this is interrupted.
+        // Write group 1 last: it holds the cluster's membership, so the node does not count as a member if this is interrupted.
         foreach (var (id, group) in _groups.Reverse())
         {
             ConsensusStore.Continue(log, log.Group(id), self, group.State, group.Last, group.Term.Next, former);

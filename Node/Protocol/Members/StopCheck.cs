@@ -14,6 +14,6 @@ public sealed record StopCheck(IReadOnlyList<HealthCondition> Risks)
     /// <summary>Whether every group continues without the member.</summary>
     public bool CanStop => Risks.Count == 0;
 
-    /// <summary>What the stop does to detached programs and their private folders.</summary>
+    /// <summary>What the stop does to detached programs (those that the cluster keeps running) and their private folders.</summary>
     public Changes.Assessment Assessment { get; init; } = s_none;
 }

@@ -39,7 +39,7 @@ public sealed record QueueAnswer
     /// <summary>For Queues, the bytes of the keys that the query has named, as quotas count them.</summary>
     internal ulong KeyBytes { get; init; }
 
-    /// <summary>The lanes that Lanes returned, together with <see cref="Stats"/>.</summary>
+    /// <summary>The lanes (a crawl's per-host parts of a queue) that a Lanes query returned, together with <see cref="Stats"/>.</summary>
     internal LaneReport? Lanes { get; init; }
 
     /// <summary>For Queues, the bytes of the dead letters that each dead-letter queue holds for each source queue.</summary>

@@ -3,7 +3,7 @@ using Wetware.Client;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>The programs that run on this node, and the detached ones of the cluster.</summary>
+/// <summary>The programs that run on this node, and the detached ones, which the cluster keeps running.</summary>
 internal static class ProgramRoutes
 {
     public static void Map(HttpApi api)

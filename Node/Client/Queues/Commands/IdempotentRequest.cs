@@ -67,7 +67,9 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
         }
     }
 
-    /// <summary>Writes the record in the first group with a commit of its own, unless it exists, and returns it. Needs level 6.</summary>
+    /// <summary>
+    /// Writes the record in group 1 with a commit of its own, unless the record exists, and returns it. Needs cluster level 6.
+    /// </summary>
     public async Task<QueueReply> RecordAsync(byte[] note, CancellationToken stop)
     {
         var empty = QueueCommand.Transact() with { Idempotency = key with { Note = note } };
@@ -76,7 +78,7 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
         return reply.IsReplayed ? reply : reply with { Note = note };
     }
 
-    /// <summary>Returns a request for one named part of this one, with a derived key and its own record in the first group.</summary>
+    /// <summary>Returns a request for one named part of this one, with a derived key and its own record in group 1.</summary>
     public IdempotentRequest Part(string name) => new(commands, Derive(key, name), findGroups: null);
 
     /// <summary>

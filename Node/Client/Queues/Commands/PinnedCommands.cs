@@ -186,7 +186,7 @@ internal sealed class PinnedCommands : IQueueCommands
         }
     }
 
-    /// <summary>The queues outside the first group whose names have a prefix, the oldest first.</summary>
+    /// <summary>The queues outside group 1 whose names have a prefix, the oldest first.</summary>
     public async Task<List<(string Name, QueueId Id)>> LocateAsync(string prefix, CancellationToken cancellationToken)
     {
         for (var since = TimeProvider.System.GetTimestamp(); ; )

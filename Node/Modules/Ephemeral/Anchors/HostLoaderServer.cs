@@ -5,8 +5,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>
-/// Loads the value of a node's entry in the tree of anchors: a session with that node, restricted to the services of the session that found
-/// the entry.
+/// Loads the value of a node's entry in the tree of anchors (named slots): a session with that node, restricted to the services of the
+/// session that found the entry.
 /// </summary>
 internal sealed class HostLoaderServer(AnchorScope scope, PeerId peer) : Anchor.Loader.IServer, IDisposable
 {

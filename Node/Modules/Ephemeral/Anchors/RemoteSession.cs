@@ -7,8 +7,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>
-/// A session with another node that belongs to a session with this node. Disposing it ends the programs that were started through it, even
-/// if others have references to its executor.
+/// A session with another node, opened on behalf of a session with this node. Disposing it ends the programs that were started through it,
+/// even if others have references to its executor (the capability that starts programs).
 /// </summary>
 internal sealed class RemoteSession : IDisposable
 {

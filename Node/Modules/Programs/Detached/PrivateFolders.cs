@@ -7,8 +7,9 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// The private folders of detached programs on a node. Each is named <c>PROGRAM-INDEX-ACCOUNT-BYTES</c>, in hexadecimal. BYTES is the
-/// largest size limit that the folder has ever had, so the names alone say how much disk is reserved. Safe for concurrent use.
+/// The private folders on a node of detached programs (those that the cluster keeps running). Each is named
+/// <c>PROGRAM-INDEX-ACCOUNT-BYTES</c>, in hexadecimal. BYTES is the largest size limit that the folder has ever had, so the names alone say
+/// how much disk is reserved. Safe for concurrent use.
 /// </summary>
 internal sealed class PrivateFolders(string root, long bytesMax)
 {

@@ -10,8 +10,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// The keys of detached programs: their specifications, the states and locks of their instances, and a version key, whose revision changes
-/// with each change of a specification. Safe for concurrent use.
+/// The keys of detached programs (those that the cluster keeps running): their specifications, the states and locks of their instances, and
+/// a version key, whose revision changes with each change of a specification. Safe for concurrent use.
 /// </summary>
 internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean, IHosts hosts)
 {

@@ -7,8 +7,9 @@ using Wetware.Host.Services.Processes;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Makes this node run its share of the detached programs. Each round compares the runners with the node's own replica, and waits for no
-/// other node. So programs whose instances need no lock keep running, and restart, while there is no majority.
+/// Makes this node run its share of the detached programs, which the cluster stores and keeps running. Each round compares the runners with
+/// the node's own replica, and waits for no other node. So programs whose instances need no lock keep running, and restart, while there is
+/// no majority.
 /// </summary>
 internal sealed class ProgramSupervisor : IAsyncDisposable
 {

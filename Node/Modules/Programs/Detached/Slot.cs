@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>Identifies one instance of a detached program: by an index if the program has a count, and otherwise by its node.</summary>
+/// <summary>
+/// Identifies one instance of a detached program (one that the cluster keeps running): by an index if the program has a count, and
+/// otherwise by its node.
+/// </summary>
 internal readonly record struct Slot(StoredProgram Program, int Index, PeerId Node)
 {
     public const string States = "state/";

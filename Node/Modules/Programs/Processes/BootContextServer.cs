@@ -31,8 +31,8 @@ internal sealed class BootContextServer(
     private bool _hasEnded;
 
     /// <summary>
-    /// Restricts the service for detached programs in a session to the other services of that session. Otherwise, a program could gain
-    /// rights by starting a detached one.
+    /// Restricts a session's service for detached programs (those that outlive their starter) to the other services of that session.
+    /// Otherwise, a program could gain rights by starting a detached one.
     /// </summary>
     public static async Task RestrictProgramsAsync(Session.Builder wire, CancellationToken stop)
     {

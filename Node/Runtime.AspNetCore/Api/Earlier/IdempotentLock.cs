@@ -23,7 +23,7 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
     public async Task<Reply?> AcquireAsync(TimeSpan wait, Func<LockLease, Reply> respond, CancellationToken waiting)
     {
         options.Validate();
-        // Release 0.3.0 stores all responses about locks in the first group.
+        // Release 0.3.0 stores all responses about locks in group 1.
         if (call.Group != GroupInfo.First && await record.ReadAsync(GroupInfo.First) is { Reply: { } earlier })
         {
             return earlier;
