@@ -11,7 +11,7 @@ namespace Wetware.Core;
 /// </summary>
 internal static class ByteArrays
 {
-    /// <summary>The most bytes that are kept in large arrays. Further ones are left to the garbage collector.</summary>
+    /// <summary>The most bytes that the pool keeps in large arrays. Further returned arrays are left to the garbage collector.</summary>
     public const long KeptBytesMax = 64L << 20;
 
     /// <summary>The most bytes that are kept in large arrays while the heap is near its limit.</summary>

@@ -12,7 +12,9 @@ namespace Wetware.Core;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Lineage : IEquatable<Lineage>
 {
-    /// <summary>The maximum number of ids. A cluster that was recovered more often no longer recognizes its oldest ancestors.</summary>
+    /// <summary>
+    /// The maximum number of cluster ids in a lineage. A cluster that was recovered more often no longer recognizes its oldest ancestors.
+    /// </summary>
     public const int IdsMax = 8;
 
     /// <param name="ids">The id of the cluster, then those of the clusters from which it was recovered, the latest first.</param>

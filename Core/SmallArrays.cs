@@ -15,7 +15,7 @@ internal static class SmallArrays
     private const int BytesMin = 16;
     private const int Sizes = 11;
 
-    /// <summary>The maximum number of kept arrays of one size. A busy connection has about as many calls open.</summary>
+    /// <summary>The most arrays of one size that the pool keeps. A busy connection has about as many calls in progress.</summary>
     private const int CountMax = 4096;
 
     /// <summary>

@@ -9,7 +9,8 @@ internal static class CrawlLimits
     public const int PartitionsMax = 64;
 
     /// <summary>
-    /// The longest Crawl-delay or Retry-After in milliseconds: an hour. Longer ones are reduced to it, so that a crawl ends.
+    /// The longest Crawl-delay or Retry-After that is obeyed, in milliseconds: an hour. Longer ones are reduced to it, so that a crawl
+    /// ends.
     /// </summary>
     public const uint WaitMillisecondsMax = 3_600_000;
 
@@ -129,7 +130,8 @@ internal static class CrawlLimits
     public const int CircuitsMax = 10_000;
 
     /// <summary>
-    /// The shortest wait in milliseconds that the crawl's status explains. Shorter waits are not worth storing a key for.
+    /// The shortest wait for a host, in milliseconds, that the crawl's status lists. Shorter waits are not worth a write to the replicated
+    /// state.
     /// </summary>
     public const uint WaitNoteMillisecondsMin = 1000;
 

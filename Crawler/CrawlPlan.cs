@@ -12,7 +12,7 @@ namespace Wetware.Crawler;
 /// <param name="Results">The queue of results. A result is added together with the ack of its URL, so each URL has one.</param>
 /// <param name="Keys">The prefix of the keys that are removed when the crawl ends.</param>
 /// <param name="Request">The options.</param>
-/// <param name="Scope">Which URLs may be fetched.</param>
+/// <param name="Scope">The rules for which URLs may be fetched.</param>
 /// <param name="Retry">Which failures are retried.</param>
 internal sealed record CrawlPlan(
     IReadOnlyList<CrawlPartition> Partitions,
@@ -85,7 +85,7 @@ internal sealed record CrawlPlan(
     /// <summary>Whether a URL is in the frontier only because a page needs it as an asset.</summary>
     public bool IsOnlyRequisite(UrlTask task) => Request.PageRequisites && !Scope.Permits(task.Url, task.Depth);
 
-    /// <summary>The milliseconds between a response of a host and the next request.</summary>
+    /// <summary>The milliseconds to wait between a response of a host and the next request to it.</summary>
     /// <param name="rules">The robots.txt of the host.</param>
     /// <param name="elapsed">The milliseconds that the response took.</param>
     public uint DelayAfter(RobotsRules rules, uint elapsed)

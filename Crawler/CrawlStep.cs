@@ -85,7 +85,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
         };
     }
 
-    /// <summary>Stores a result for a URL that was not requested. The host's next request need not wait for a delay.</summary>
+    /// <summary>
+    /// Decides how a lease ends for a URL that was not requested, and stores its result. The host's next request need not wait for a delay.
+    /// </summary>
     /// <param name="leased">The URL.</param>
     /// <param name="visit">The reason why the URL was not requested.</param>
     /// <param name="rules">The robots.txt of its host.</param>
@@ -101,7 +103,7 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return new CrawlDecision(QueueCommand.Transact(Pace(none), Ack(leased), Pace(pace), Append(item))) { Item = item };
     }
 
-    /// <summary>Ends a lease without a result, because another task reports the URL.</summary>
+    /// <summary>Ends a lease without a result, because another queued task stores the result for the same URL.</summary>
     public CrawlDecision Drop(LeasedUrl leased, RobotsRules rules)
     {
         var pace = PaceAfter(leased, new Visit { FinalUrl = leased.Task.Url }, rules);
@@ -241,7 +243,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
             ? page.Assets
             : null;
 
-    /// <summary>Returns the links to follow, and counts the others. A link check requests all that are not excluded.</summary>
+    /// <summary>
+    /// Returns the links to follow, and counts the skipped ones by reason. A link check requests all links that no rule excludes.
+    /// </summary>
     private (List<ScoredLink> Links, SkippedLinks Skipped) Sort(
         UrlTask task,
         CanonicalUrl page,

@@ -35,7 +35,9 @@ internal static class Frontier
 
     public static ulong LaneOf(string name) => BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
-    /// <summary>The key that exists while a host's Retry-After lasts. It outlives the crawl, so that later ones wait too.</summary>
+    /// <summary>
+    /// The replicated key that exists while a host's Retry-After lasts. It outlives the crawl, so that later crawls wait too.
+    /// </summary>
     public static byte[] RestKeyOf(CanonicalUrl url) => Encoding.UTF8.GetBytes($"ww/crawls/rests/{LaneOf(url):x}");
 
     /// <summary>The text by which the frontier recognizes a URL.</summary>

@@ -27,7 +27,7 @@ internal sealed class HostCircuit(TimeSpan? wait)
 
     public enum Verdict
     {
-        /// <summary>The URL gets its request.</summary>
+        /// <summary>The URL is requested normally.</summary>
         Request,
 
         /// <summary>The request goes to <see cref="GoodPage"/> instead of the URL, to probe whether the host is up.</summary>

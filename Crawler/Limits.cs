@@ -8,7 +8,7 @@ public static class Limits
     /// </summary>
     public const int UrlCharactersMax = 4096;
 
-    /// <summary>Characters of a title, which is more than people read. Longer titles are truncated.</summary>
+    /// <summary>The longest title, in characters, which is more than people read. Longer titles are truncated.</summary>
     public const int TitleCharactersMax = 512;
 
     /// <summary>
@@ -62,7 +62,7 @@ public static class Limits
     /// <summary>Characters of all resolved links of a page, which are in memory together. Later links count as cut.</summary>
     internal const int LinkCharactersPerPageMax = 16 << 20;
 
-    /// <summary>References of a page whose links are cached. Further ones are resolved each time.</summary>
+    /// <summary>The most references of one page whose resolved URLs are cached. Further ones are resolved each time.</summary>
     internal const int ResolvedReferencesMax = 1024;
 
     /// <summary>
@@ -85,7 +85,7 @@ public static class Limits
     /// </summary>
     internal const int HeadersMax = 256;
 
-    /// <summary>Content codings of a body. Each costs one pass over it. A body with more counts as broken.</summary>
+    /// <summary>The most content codings of a body, because each costs one pass over it. A body with more counts as broken.</summary>
     internal const int CodingsMax = 5;
 
     /// <summary>
@@ -93,7 +93,7 @@ public static class Limits
     /// </summary>
     internal const int DecompressionRatioMax = 1100;
 
-    /// <summary>Decoded bytes that are allowed at any ratio, because they cost little.</summary>
+    /// <summary>The number of decoded bytes that are allowed at any compression ratio, because they cost little.</summary>
     internal const int DecompressedBytesMin = 1 << 20;
 
     /// <summary>Bytes that show a body's type (WHATWG MIME Sniffing, section 5.2). Later ones are ignored.</summary>
@@ -109,7 +109,8 @@ public static class Limits
     internal const int CookieBytesPerHostMax = 16 << 10;
 
     /// <summary>
-    /// How often a request to a host without a delay is sent while reused connections turn out to be closed. Then it fails.
+    /// The most times that a request is sent while reused connections turn out to be closed. Then it fails. Applies only to hosts without a
+    /// crawl delay.
     /// </summary>
     internal const int SendsMax = 8;
 
@@ -139,7 +140,9 @@ public static class Limits
     /// <summary>Characters that are read of a title, a rel attribute or robots directives. Later ones are ignored.</summary>
     internal const int WordCharactersMax = 16 * TitleCharactersMax;
 
-    /// <summary>Servers to which a crawl keeps idle connections on a node. Others get a connection for each request.</summary>
+    /// <summary>
+    /// The most servers to which a crawl keeps idle connections on one node. For other servers, each request opens a new connection.
+    /// </summary>
     internal const int KeptOriginsMax = 256;
 
     /// <summary>Milliseconds for which a connection stays idle, longer than usual delays. Then it is closed.</summary>

@@ -36,7 +36,7 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
     /// <summary>Whether the links are sitemaps: those of a robots.txt or of an index.</summary>
     internal bool ListsSitemaps { get; init; }
 
-    /// <summary>The number of sitemaps that were taken out of the links.</summary>
+    /// <summary>The number of links that were removed from Links because they are sitemaps.</summary>
     internal int Sitemaps { get; init; }
 
     /// <summary>The links that were left out, by reason.</summary>

@@ -28,7 +28,10 @@ internal readonly struct RobotsRule
     /// <summary>The length of the pattern in octets. The longest matching rule decides.</summary>
     public int Length { get; }
 
-    /// <summary>The spelling in which the RFC compares paths. "%2A" and "%24" match the characters themselves (section 2.2.3).</summary>
+    /// <summary>
+    /// Normalizes the escapes of a path to the form in which the RFC compares paths. "%2A" and "%24" match a literal "*" and "$" (section
+    /// 2.2.3).
+    /// </summary>
     public static string Spell(ReadOnlySpan<char> text) =>
         Percent.Normalize(text).Replace("%2A", "*", StringComparison.Ordinal).Replace("%24", "$", StringComparison.Ordinal);
 

@@ -18,13 +18,17 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// </summary>
     internal IReadOnlyList<CanonicalUrl> RobotsHops { get; init; } = [];
 
-    /// <summary>Whether <see cref="Target"/> has a result of its own, and is requested only to see where it leads.</summary>
+    /// <summary>
+    /// Whether another task stores the result for <see cref="Target"/>, so that it is requested only to see where it leads.
+    /// </summary>
     internal bool IsProbe { get; init; }
 
     /// <summary>Whether one of the redirects so far was temporary.</summary>
     internal bool IsRedirectTemporary { get; init; }
 
-    /// <summary>Whether an earlier crawl has its result. It is in the frontier only so that links to it count as known.</summary>
+    /// <summary>
+    /// Whether an earlier crawl has the URL's result. It is in the frontier only so that links to it count as known, and is not fetched.
+    /// </summary>
     internal bool IsDone { get; init; }
 
     /// <summary>

@@ -55,7 +55,9 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     }
 
     /// <param name="isKnown">Whether another task reports, or will report, the redirect's target.</param>
-    /// <param name="wasReached">Whether this node has followed a redirect to it before, so that a probe would show nothing new.</param>
+    /// <param name="wasReached">
+    /// Whether this node has followed a redirect to the target before, so that requesting it again would show nothing new.
+    /// </param>
     public void OnLookUp(bool isKnown, bool wasReached)
     {
         Invariant.Check(State == VisitState.LookingUp);

@@ -23,7 +23,8 @@ internal static partial class FileLock
     }
 
     /// <summary>
-    /// Locks a file until it is closed, and returns it. Like .NET, it accepts a file system without locks; see <see cref="FindObstacle"/>.
+    /// Locks a file until it is closed, and returns it. Like .NET, it succeeds on a file system that does not support locks; see
+    /// <see cref="FindObstacle"/>.
     /// </summary>
     /// <exception cref="IOException">
     /// Another handle holds a lock on the file. The given handle is then closed. The HResult is the same as in .NET's own sharing
@@ -43,7 +44,10 @@ internal static partial class FileLock
         throw new IOException($"the file '{path}' is being used by another process", WouldBlock);
     }
 
-    /// <summary>Why a file that was passed to <see cref="Take(FileStream)"/> has no lock; null if it has one.</summary>
+    /// <summary>
+    /// Why a file that was passed to <see cref="Take(FileStream)"/> could not be locked, such as a file system without locks; null if it is
+    /// locked.
+    /// </summary>
     public static string? FindObstacle(SafeFileHandle file) =>
         OperatingSystem.IsWindows() || Flock((int)file.DangerousGetHandle(), ExclusiveAtOnce) == 0
             ? null

@@ -13,8 +13,8 @@ internal static class WindowsNames
         };
 
     /// <summary>
-    /// Whether a component of a path means the same as on Unix. A backslash would split it, a colon selects a stream, and dots and spaces
-    /// at its end are dropped.
+    /// Whether a component of a path means the same on Windows as on Unix. On Windows, a backslash would split it, a colon selects an
+    /// alternate data stream, and trailing dots and spaces are dropped.
     /// </summary>
     public static bool IsLiteral(string component) =>
         component is "." or ".." || !(component is [.., '.' or ' '] || component.AsSpan().ContainsAny('\\', ':') || IsDevice(component));

@@ -12,7 +12,7 @@ public interface IAdmission
     /// <summary>Returns why a peer is rejected; null if it is accepted.</summary>
     /// <param name="peer">A peer that has proved its id.</param>
     /// <param name="certificate">
-    /// The membership certificate that the peer presents. If it is empty, the last one that the peer presented counts.
+    /// The membership certificate that the peer presents. If it is empty, the last certificate that the peer has presented is used.
     /// </param>
     /// <param name="asNode">Whether the peer wants to be a node of the cluster, and not only a client.</param>
     string? Refuse(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode);

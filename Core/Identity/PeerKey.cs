@@ -30,8 +30,8 @@ public sealed class PeerKey : IDisposable
     public PeerId Peer => Public.Peer;
 
     /// <summary>
-    /// The <see cref="MembershipCertificate"/> that this peer presents, as bytes; empty if it has none. All copies of the key have the
-    /// same. It can be replaced while the key is in use.
+    /// The <see cref="MembershipCertificate"/> that this peer presents, as bytes; empty if it has none. All copies of the key share it. It
+    /// can be replaced while the key is in use.
     /// </summary>
     public ReadOnlyMemory<byte> Certificate
     {

@@ -83,7 +83,10 @@ internal static class DurationText
         static bool IsFraction(Quantity quantity) => quantity.Number.Contains('.', StringComparison.Ordinal);
     }
 
-    /// <summary>Skips what stands between the parts of "1 day, 2 hours and 3 minutes". In "1h,5m", the comma may separate two values.</summary>
+    /// <summary>
+    /// Skips the separators between the parts of "1 day, 2 hours and 3 minutes". A comma without a space, as in "1h,5m", is not skipped,
+    /// because it may separate two values.
+    /// </summary>
     private static ReadOnlySpan<char> WithoutJoint(ReadOnlySpan<char> rest)
     {
         var next = rest is [',', ' ', .. var after] ? after.TrimStart() : rest;

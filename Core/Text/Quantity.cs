@@ -48,7 +48,7 @@ internal readonly record struct Quantity(string Number, string Unit)
             letters++;
         }
 
-        // The micro sign and the Greek letter look alike, and in upper case both look like an M.
+        // Map the micro sign and the Greek letter mu to "u" first. They look alike, and in upper case both would look like an M.
         var unit = rest[..letters].ToString().Replace('\u00b5', 'u').Replace('\u03bc', 'u').ToUpperInvariant();
         rest = rest[letters..].TrimStart();
         return new Quantity(number, unit);
@@ -56,7 +56,9 @@ internal readonly record struct Quantity(string Number, string Unit)
 
     /// <summary>The number times the factor of its unit.</summary>
     /// <param name="factor">Above zero.</param>
-    /// <param name="isIndivisible">Whether the unit has no fractions, so that "1,500" can only have a thousands separator.</param>
+    /// <param name="isIndivisible">
+    /// Whether the unit allows no fractions, as for bytes, so that the comma in "1,500" can only be a thousands separator.
+    /// </param>
     /// <param name="advice">What to write instead of an ambiguous or too large number.</param>
     /// <returns>Null if the number is malformed, ambiguous or too large.</returns>
     public decimal? Times(decimal factor, bool isIndivisible, out string? advice)

@@ -3,8 +3,8 @@ using System.Threading.Tasks.Sources;
 namespace Wetware.Core.Threading;
 
 /// <summary>
-/// A reusable source of a <see cref="ValueTask{T}"/>. Its owner first sets the result, and then chooses the thread on which the waiter
-/// continues. Each use has one waiter, which can also block for the result.
+/// A reusable source of a <see cref="ValueTask{T}"/>. Its owner first sets the result, and then calls Resume or ResumeOnPool to choose the
+/// thread on which the waiter continues. Each use has one waiter, which can also block for the result.
 /// </summary>
 internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IWorkItem
 {
@@ -28,10 +28,10 @@ internal class Completion<T> : IValueTaskSource<T>, IValueTaskSource, IWorkItem
     /// <summary>Keeps a failure for <see cref="Resume"/>.</summary>
     public void SetException(Exception failure) => _failure = failure;
 
-    /// <summary>Continues the waiter on this thread. Afterwards, the object may be in use again.</summary>
+    /// <summary>Continues the waiter on this thread. Do not touch the object afterwards: it may already be reused.</summary>
     public void Resume() => Signal(isInline: true);
 
-    /// <summary>Continues the waiter on the thread pool. Afterwards, the object may be in use again.</summary>
+    /// <summary>Continues the waiter on the thread pool. Do not touch the object afterwards: it may already be reused.</summary>
     public void ResumeOnPool()
     {
         if (_isAwaited)

@@ -12,7 +12,7 @@ internal sealed class ObjectPool<T>(int countMax)
 {
     private const int OwnMax = 32;
 
-    /// <summary>Shared objects that are kept while the heap is near its limit.</summary>
+    /// <summary>The most shared objects that are kept while the heap is near its limit.</summary>
     private const int TightCountMax = 512;
 
     [ThreadStatic]

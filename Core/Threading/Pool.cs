@@ -4,7 +4,9 @@ namespace Wetware.Core.Threading;
 internal static class Pool<T>
     where T : class, new()
 {
-    /// <summary>Objects that are kept: as many as a busy client has calls in progress. Further ones are left to the collector.</summary>
+    /// <summary>
+    /// The most objects that are kept: as many as a busy client has calls in progress. Further ones are left to the garbage collector.
+    /// </summary>
     private const int KeptMax = 4096;
 
     private static readonly ObjectPool<T> s_idle = new(KeptMax);

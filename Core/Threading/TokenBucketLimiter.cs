@@ -20,7 +20,7 @@ internal sealed class TokenBucketLimiter(long tokensPerSecond, long burst, TimeP
     }
 
     /// <inheritdoc cref="TokenBucket.Reserve"/>
-    /// <returns>How long the caller must wait, rounded up to the milliseconds that timers count.</returns>
+    /// <returns>How long the caller must wait, rounded up to whole milliseconds, which is the resolution of timers.</returns>
     public TimeSpan Reserve(long tokens, TimeSpan waitMax)
     {
         lock (_lock)

@@ -17,7 +17,8 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
     public bool IsGzip => Bytes.AsSpan() is [0x1F, 0x8B, ..];
 
     /// <summary>
-    /// Reads a stream. The length that a server announces is trusted for allocation only after the first 64 KiB have arrived.
+    /// Reads a stream, up to a limit. The length that a server announces is trusted for allocation only after the first 64 KiB have
+    /// arrived.
     /// </summary>
     public static async ValueTask<Body> ReadAsync(
         Stream stream,

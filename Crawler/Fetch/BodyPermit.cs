@@ -29,13 +29,15 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
     /// <summary>The deadline of the current request.</summary>
     public FetchDeadline? Deadline { get; set; }
 
-    /// <summary>The visit, if a worker runs it.</summary>
+    /// <summary>The visit, if a crawl's worker runs it; null for a fetch outside a crawl.</summary>
     public RunningVisit? Visit { get; init; }
 
     /// <summary>Whether a buffer may grow now.</summary>
     public bool TryGrow(int bytes) => _isDecoding || budget.TryGrow(_download, bytes);
 
-    /// <summary>Waits until the buffer of a download may grow. The wait ends, because each download before it has a deadline.</summary>
+    /// <summary>
+    /// Waits until the buffer of a download may grow. The wait is finite, because each download that holds memory has a deadline.
+    /// </summary>
     public async Task GrowAsync(int bytes, CancellationToken cancellationToken)
     {
         Invariant.Check(!_isDecoding && bytes >= 0);

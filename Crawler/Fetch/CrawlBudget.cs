@@ -28,7 +28,7 @@ internal sealed class CrawlBudget
     /// <summary>The number of running visits.</summary>
     public int Visits => Volatile.Read(ref _visits);
 
-    /// <summary>The number of partitions on which the node works.</summary>
+    /// <summary>The number of crawl partitions (subsets of a crawl's hosts) on which the node works.</summary>
     public int Partitions => Volatile.Read(ref _partitions);
 
     /// <summary>Completes when the next visit or partition ends.</summary>

@@ -20,7 +20,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     /// <summary>The reason why the cluster refused to store a visit's outcome; null while it accepts data.</summary>
     private volatile string? _refusal;
 
-    /// <summary>The partition from which it leases.</summary>
+    /// <summary>The index of the crawl's partition (a subset of its hosts) from which this worker leases URLs.</summary>
     public int Partition { get; init; }
 
     /// <summary>Returns a task that is not complete while the crawl is paused.</summary>
@@ -200,7 +200,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>
-    /// Visits the URL and commits all commands but the last, while it keeps the lease alive. Returns null if a command failed.
+    /// Visits the URL and commits all its transactions but the one that ends the lease, while it keeps the lease alive. Returns null if one
+    /// of them failed.
     /// </summary>
     private async ValueTask<CrawlDecision?> DecideAsync(RunningVisit visit, ulong now, Activity? span, CancellationToken abort)
     {

@@ -22,7 +22,7 @@ public sealed record FetchRequest(CanonicalUrl Url)
     internal bool SkipsBody { get; init; }
 
     /// <summary>
-    /// Whether the host has a crawl delay. If so, the request is not sent again when its connection turns out to be closed.
+    /// Whether the host has a crawl delay. If so, the request is not resent at once when its reused connection turns out to be closed.
     /// </summary>
     internal bool IsPaced { get; init; }
 

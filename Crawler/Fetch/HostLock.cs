@@ -18,8 +18,8 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
     public const uint GraceMilliseconds = 1000;
 
     /// <summary>
-    /// The time to live of the lock in milliseconds, in addition to the host's delay. It is renewed after each third of this time, like a
-    /// lease.
+    /// The time to live of the lock in milliseconds, in addition to the host's delay. It is renewed after each third of this time, while
+    /// its request is in progress.
     /// </summary>
     public const uint LifeMilliseconds = 6000;
 

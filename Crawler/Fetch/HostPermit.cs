@@ -16,7 +16,9 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="time">The clock.</param>
 internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? delay, TimeProvider time)
 {
-    /// <summary>This key exists while requests outside a crawl have left delays or pauses that running crawls must check for.</summary>
+    /// <summary>
+    /// This key exists while requests outside any crawl have set delays or pauses for hosts. It tells running crawls to check for those.
+    /// </summary>
     public const string InUseKey = "ww/crawls/turns/programs";
 
     /// <summary>

@@ -6,7 +6,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>Reads the headers of a response, and its body if the crawl wants it.</summary>
+/// <summary>Reads the headers of a response, and its body if the crawl's settings require it.</summary>
 internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, TimeProvider time)
 {
     public async ValueTask<FetchResponse> ReadAsync(FetchRequest request, HttpResponseMessage message, CancellationToken cancellationToken)

@@ -11,7 +11,10 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore store, IFetcher fetcher, TimeProvider time)
 {
-    /// <summary>A host that cannot be reached at all gets fewer attempts, so that a mistyped start URL fails in seconds.</summary>
+    /// <summary>
+    /// The most attempts for the robots.txt of a host that cannot be reached at all. It is lower than usual, so that a mistyped start URL
+    /// fails in seconds.
+    /// </summary>
     private const uint UnreachedAttemptsMax = 4;
     private const int SiteBytes = 200;
 
@@ -160,7 +163,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
     private CrawlDecision Conclude(LeasedUrl leased, Visit visit, RobotsFile? old, ulong now, QueueOperation[] more)
     {
-        // In a link check, a status that the user accepts counts as 404 here: a host that answers everything with it has no robots.txt.
+        // In a link check, a status that the user accepts counts as 404 here: a host that answers every request with that status has no
+        // robots.txt.
         var verdict = new FetchResponse
         {
             Problem = visit.Problem,

@@ -82,7 +82,7 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
         }
     }
 
-    /// <summary>The start of the text of the link that the last tag opens, without the tags in it.</summary>
+    /// <summary>The start of the visible text of the link that the last tag opens, without the tags inside it.</summary>
     public readonly string Label()
     {
         var (label, isInTag) = (new StringBuilder(), false);

@@ -74,7 +74,9 @@ internal static partial class Login
     /// Whether a page is a sign-in page. A form for changing a password is not: it has several password fields, or a sign-out link.
     /// </summary>
     /// <param name="html">The page.</param>
-    /// <param name="isRedirected">Whether a redirect has led to it. If not, a whole part of its title must ask to sign in.</param>
+    /// <param name="isRedirected">
+    /// Whether a redirect has led to the page. If not, the test of its title is stricter: a whole part of the title must ask to sign in.
+    /// </param>
     public static bool IsSignInPage(ReadOnlySpan<char> html, bool isRedirected)
     {
         var title = isRedirected ? SignInTitle : OnlySignInTitle;

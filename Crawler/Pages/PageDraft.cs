@@ -34,7 +34,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
 
     public bool HasLogin { get; } = Login.IsGiven(settings);
 
-    /// <summary>The URL against which the next references are resolved.</summary>
+    /// <summary>The base URL against which the following references are resolved.</summary>
     public WebUrl Base
     {
         get;

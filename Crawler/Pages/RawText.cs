@@ -7,7 +7,9 @@ internal static class RawText
 {
     public static readonly string[] Names = ["script", "style", "title", "textarea", "xmp", "iframe", "noembed", "noframes", "plaintext"];
 
-    /// <summary>The length of the content of an element of this name that begins at the start of <paramref name="text"/>.</summary>
+    /// <summary>
+    /// The length of the raw text content of an element with the given name. The content begins at the start of <paramref name="text"/>.
+    /// </summary>
     public static int EndOf(ReadOnlySpan<char> text, ReadOnlySpan<char> name)
     {
         if (name.Equals("plaintext", StringComparison.OrdinalIgnoreCase))

@@ -3,7 +3,9 @@ using AngleSharp.Html.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Divides the page of an article into blocks of text, and notes what the markup says about each.</summary>
+/// <summary>
+/// Divides the page of an article into blocks of text, and records what the markup suggests about each, such as being a caption or a link.
+/// </summary>
 internal sealed class ArticleBlocks
 {
     /// <summary>The longest text, in characters, that counts as a caption only because it is next to an image.</summary>
@@ -75,7 +77,7 @@ internal sealed class ArticleBlocks
             var next = kept.BinarySearch(place.FirstText) is var at && at < 0 ? ~at : at;
             var hasKept = next < kept.Count && kept[next] < place.TextEnd;
 
-            // An image or a formula can also start or end the text, beside its first or last paragraph.
+            // Also keep an image or a formula at the start or the end of the text, next to its first or last paragraph.
             var isWithin = (next > 0 && next < kept.Count) || IsBeside(i, kept[0]) || IsBeside(i, kept[^1]);
             var isClutter = context is { IsDoubted: true, IsCaption: false } || (context.IsLinked && LengthOf(i) > 0);
             hasMedia[i] |= place.Element.LocalName == "img" || Formulas.IsFormula(place.Element);

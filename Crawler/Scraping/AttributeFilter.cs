@@ -13,7 +13,9 @@ internal sealed partial class AttributeFilter(string selectors, bool takesText)
         .Replace(".", " class ", StringComparison.Ordinal)
         .Replace("#", " id ", StringComparison.Ordinal);
 
-    /// <summary>Escapes, ::html and pseudo-classes such as :checked can read attributes that they do not name.</summary>
+    /// <summary>
+    /// Matches selector syntax that can read attributes without naming them: escapes, ::html, and pseudo-classes such as :checked.
+    /// </summary>
     [GeneratedRegex(
         @"\\|\[[^=\]]*[.|]|:(?!:|text|attr|url|not|has|is|scope|nth-|first-|last-|only-|contains)",
         RegexOptions.None,

@@ -3,7 +3,7 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>What the markup of an element says about whether it is content.</summary>
+/// <summary>Classifies an element by its markup as content or as boilerplate, such as navigation or advertising.</summary>
 internal static partial class Boilerplate
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;

@@ -27,7 +27,7 @@ internal static class Formulas
             return null;
         }
 
-        // MathJax 2 puts its preview and its output before the script with the source.
+        // Skip the preview and the output that MathJax 2 puts before the script with the formula's source.
         if (IsRenderingOfScript(element))
         {
             return ("", false);

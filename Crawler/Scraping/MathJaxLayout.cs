@@ -35,7 +35,7 @@ internal sealed class MathJaxLayout(IDocument document, PageTree tree)
             _ => null,
         };
 
-    /// <summary>How far SVG has raised a part, as in "translate(533, 413) scale(0.7)".</summary>
+    /// <summary>The vertical offset of a part in SVG, read from a transform such as "translate(533, 413) scale(0.7)".</summary>
     private static double HeightOf(IElement part) =>
         part.GetAttribute("transform")?.Split('(', ',', ')') is ["translate", _, var y, ..]
         && double.TryParse(y, NumberStyles.Float, CultureInfo.InvariantCulture, out var height)

@@ -88,7 +88,9 @@ internal sealed class MathText(PageTree tree)
         string Stem(string text) => Core(element.FirstElementChild!).ChildElementCount == 0 ? text : Group(text);
     }
 
-    /// <summary>A box or a circle only highlights its content.</summary>
+    /// <summary>
+    /// Writes an enclosed expression. Notations that only highlight their content, such as a box or a circle, are dropped.
+    /// </summary>
     private static string Enclosed(string notation, string text) =>
         notation.Contains("strike", StringComparison.Ordinal) ? $"cancel({text})"
         : notation.Trim() == "radical" ? "\u221A" + Group(text)

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>What the fields of one page select from: its tree, or its JSON. One thread uses it.</summary>
+/// <summary>The source from which the fields of one page are selected: its HTML tree, or its JSON. Not safe for concurrent use.</summary>
 /// <param name="tree">The page; null for a response in JSON.</param>
 /// <param name="stop">Ends the work.</param>
 internal sealed class PageData(PageTree? tree, CancellationToken stop)

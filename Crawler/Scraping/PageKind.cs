@@ -3,7 +3,7 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Tells articles from manuals, lists, threads and products: by what a page declares, and else by what it has.</summary>
+/// <summary>Distinguishes articles from manuals, lists, threads and products, by the page's metadata, or else by its content.</summary>
 internal static partial class PageKind
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;

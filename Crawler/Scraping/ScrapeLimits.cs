@@ -8,7 +8,7 @@ internal static class ScrapeLimits
     /// </summary>
     public const int DepthMax = 256;
 
-    /// <summary>Elements of a page, each of which takes some hundred bytes.</summary>
+    /// <summary>The most elements of a page. Each takes some hundred bytes.</summary>
     public const int ElementsMax = 150_000;
 
     /// <summary>
@@ -19,16 +19,16 @@ internal static class ScrapeLimits
     /// <summary>The most attributes of a tag. The parser compares each with all others, so the cost is quadratic.</summary>
     public const int AttributesMax = 512;
 
-    /// <summary>Values of a JSON text, each of which takes about a hundred bytes.</summary>
+    /// <summary>The most values in a JSON text. Each takes about a hundred bytes.</summary>
     public const int JsonValuesMax = 1_000_000;
 
     /// <summary>The maximum nesting depth of a JSON text. A deeper text is treated as invalid JSON.</summary>
     public const int JsonDepthMax = 56;
 
-    /// <summary>Bytes of all items of a page, so that its result fits a message.</summary>
+    /// <summary>The most bytes of all items of a page, so that its result fits in a queue message.</summary>
     public const int ItemBytesMax = 2 << 20;
 
-    /// <summary>Items of a page.</summary>
+    /// <summary>The most items of a page.</summary>
     public const int ItemsMax = 20_000;
 
     /// <summary>Fields of an item. Crawls with more are refused.</summary>
@@ -58,7 +58,7 @@ internal static class ScrapeLimits
     /// <summary>Pages of up to this many characters are not checked for time and memory at each token.</summary>
     public const int UnwatchedCharactersMax = 3 << 20;
 
-    /// <summary>Elements between two checks of time, memory and depth while a page is parsed.</summary>
+    /// <summary>The number of elements between two checks of time, memory and depth while a page is parsed.</summary>
     public const int ElementsPerCheck = 16;
 
     /// <summary>

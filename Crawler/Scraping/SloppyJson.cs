@@ -6,8 +6,8 @@ using System.Text.Json;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Turns what templates write into JSON: wrappers, comments, stray and missing commas, JavaScript's quotes and escapes, and raw control
-/// characters. Valid JSON keeps its values. What it cannot read stays invalid, so that the parser refuses it.
+/// Repairs the invalid JSON that page templates produce: wrappers, comments, stray and missing commas, JavaScript's quotes and escapes, and
+/// raw control characters. Valid JSON keeps its values. What cannot be repaired stays invalid, so that the parser refuses it.
 /// </summary>
 internal ref struct SloppyJson
 {

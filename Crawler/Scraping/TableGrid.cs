@@ -3,7 +3,7 @@ using AngleSharp.Html.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Puts each cell of a table into its column. The places that a cell spans stay empty.</summary>
+/// <summary>Lays out the cells of a table in a grid of columns. The further positions that a spanning cell covers stay empty.</summary>
 internal static class TableGrid
 {
     /// <summary>The limit of colspan in WHATWG HTML.</summary>

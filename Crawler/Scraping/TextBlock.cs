@@ -42,7 +42,7 @@ internal sealed class TextBlock(int owner, IElement element, bool isUnit)
 
     public int HeadingLevel => element.LocalName is ['h', >= '1' and <= '6' and var level] ? level - '0' : 0;
 
-    /// <summary>Whether it is code or a table of data.</summary>
+    /// <summary>Whether the block is code or a table of data, which is kept or dropped as a whole.</summary>
     public bool IsUnit => isUnit;
 
     /// <summary>Whether it is a part of a list or of a quotation.</summary>

@@ -41,7 +41,7 @@ internal static partial class Twins
     )]
     private static partial Regex WideName { get; }
 
-    /// <summary>Whether only screen readers get an element.</summary>
+    /// <summary>Whether an element's class says that it is only for screen readers.</summary>
     public static bool IsSpoken(IElement element) => element.ClassName is { Length: > 0 } names && SpokenName.IsMatch(names);
 
     /// <summary>Whether an element repeats one of its neighbours, which is kept instead of it.</summary>

@@ -169,7 +169,7 @@ internal sealed class WideContent
         return !isNeeded && (isDoubted || Boilerplate.IsInvisible(element));
     }
 
-    /// <summary>An element and those within it that are not left out.</summary>
+    /// <summary>The indexes of an element and of its descendants, without those that are omitted.</summary>
     private IEnumerable<int> Shown(int root)
     {
         for (var i = root; i < _tree[root].End; )
@@ -203,7 +203,7 @@ internal sealed class WideContent
                 && one.GetAttribute("content")?.Contains("product", StringComparison.OrdinalIgnoreCase) == true
             );
 
-    /// <summary>The innermost element with all of the article.</summary>
+    /// <summary>The innermost element that contains all of the article's text.</summary>
     private int Narrow(int frame) => Shown(frame).Last(i => _weights[i].Article == _weights[frame].Article);
 
     /// <summary>
@@ -270,7 +270,7 @@ internal sealed class WideContent
         }
     }
 
-    /// <summary>What an element holds, without the parts that are left out.</summary>
+    /// <summary>The amount and kinds of content in an element, without its omitted parts.</summary>
     private struct Weight
     {
         /// <summary>Characters of text.</summary>

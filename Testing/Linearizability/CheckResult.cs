@@ -67,7 +67,7 @@ public sealed class CheckResult
     internal static CheckResult Undecided<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, string reason) =>
         Of(Verdict.Undecided, history, () => new($"undecided: {reason}", $"undecided: {reason}", [], []));
 
-    /// <summary>The undecided result for a check that exhausts its budget outside the search.</summary>
+    /// <summary>The result with the verdict Undecided, for a check that runs out of its budget before the search begins.</summary>
     internal static CheckResult OutOfTime<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, Budget budget)
     {
         budget.Cancellation.ThrowIfCancellationRequested();

@@ -7,7 +7,7 @@ namespace Wetware.Linearizability;
 /// <summary>A history that another program has recorded, in JSON, in Jepsen's EDN, or as Jepsen's text log.</summary>
 public sealed class HistoryFile
 {
-    /// <summary>How far the first name of a file may be from its first brace.</summary>
+    /// <summary>The number of characters at the start of a file that are examined to detect its format.</summary>
     private const int LookAheadChars = 256;
 
     private readonly EventPairing _events = new();

@@ -46,6 +46,8 @@ internal static class Limits
     /// <summary>Characters of a value in a report. The middle of a longer one is left out.</summary>
     public const int ValueCharsMax = 400;
 
-    /// <summary>Steps that a search of a partition gets before the other partitions have had their turn.</summary>
+    /// <summary>
+    /// The number of search steps that a partition gets in the first round, before the other partitions have had their turn.
+    /// </summary>
     public static long QuickSteps(int operations) => 100_000 + (100L * operations);
 }

@@ -10,10 +10,12 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Testing;
 
-/// <summary>Tries a build of a state machine on the data of a real cluster, before it is deployed. It needs no node.</summary>
+/// <summary>
+/// Tests a new build of a state machine against a backup of a real cluster, before the build is deployed. It needs no running node.
+/// </summary>
 public static class BackupReplay
 {
-    /// <summary>Commands of an entry, and bytes of each, that a failure shows.</summary>
+    /// <summary>The most commands of a log entry, and the most bytes of each command, that a failure message shows.</summary>
     private const int ShownCommandsMax = 5;
     private const int ShownBytesMax = 200;
 

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Testing;
 
-/// <summary>A build does not continue the machine of a backup as the cluster did.</summary>
+/// <summary>A build of a state machine fails on the data of a backup, or gives other results than the cluster has recorded.</summary>
 public sealed class BackupReplayException : Exception
 {
     internal BackupReplayException(LogIndex entry, string message, Exception? inner = null)

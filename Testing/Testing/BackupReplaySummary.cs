@@ -3,5 +3,8 @@ namespace Wetware.Testing;
 /// <summary>What <see cref="BackupReplay.Run"/> has checked.</summary>
 /// <param name="Loaded">The commands that the snapshot in the backup includes.</param>
 /// <param name="Replayed">The commands after it, which the build has applied.</param>
-/// <param name="Compared">Those of them whose results were compared with the cluster's. A backup below cluster level 4 has none.</param>
+/// <param name="Compared">
+/// The replayed commands whose results were compared with the cluster's. It is 0 for a backup below cluster level 4 (the version of the
+/// data format).
+/// </param>
 public sealed record BackupReplaySummary(long Loaded, long Replayed, long Compared);

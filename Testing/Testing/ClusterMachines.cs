@@ -6,7 +6,9 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Testing;
 
-/// <summary>The waits of a <see cref="TestCluster"/> for state machines, whose threads give no signal.</summary>
+/// <summary>
+/// Lets a <see cref="TestCluster"/> wait for an application's state machines. It polls, because their threads raise no event.
+/// </summary>
 internal static class ClusterMachines
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
@@ -23,7 +25,8 @@ internal static class ClusterMachines
             await PollAsync($"{voters} replicas of machine '{hosts.Key}'", IsPlacedAsync, timeout, stop).ConfigureAwait(false);
             foreach (var node in nodes.Where(node => node.Groups.Any(group => group.Group == machine!.Group)))
             {
-                // A voter that has not applied the last change of the members could not be elected without the founder.
+                // Wait until each voter has applied the last change of members. Otherwise, it could not be elected if the group's first
+                // node fails.
                 await node.Consensus.Loop.ReadAsync(machine!.Group, timeout, null).ConfigureAwait(false);
             }
 

@@ -23,10 +23,10 @@ public sealed record ClusterSimulatorOptions
     /// <summary>Becomes <see cref="SimulatedCluster.Argument"/>. The scenario runs in another process, so it can capture nothing.</summary>
     public string Argument { get; init; } = "";
 
-    /// <summary>The virtual time after which a run hangs.</summary>
+    /// <summary>The virtual time after which a run counts as hung.</summary>
     public TimeSpan TimeLimit { get; init; } = TimeSpan.FromMinutes(15);
 
-    /// <summary>The thread switches after which a run hangs, as in a livelock or a storm of retries.</summary>
+    /// <summary>The number of thread switches after which a run counts as hung, as in a livelock or a storm of retries.</summary>
     public long StepsMax { get; init; } = 2_000_000;
 
     /// <summary>The real time that a thread can run or wait without returning to the scheduler.</summary>
@@ -44,7 +44,9 @@ public sealed record ClusterSimulatorOptions
     /// <summary>Whether the child process, <c>Wetware.Testing.Worker</c>, waits up to five minutes for a debugger to attach.</summary>
     public bool WaitsForDebugger { get; init; }
 
-    /// <summary>The gaps that would fail a run, and are only listed in <see cref="ClusterRun.Unchecked"/> instead.</summary>
+    /// <summary>
+    /// The kinds of unchecked behaviour (gaps) that do not fail a run, and are only listed in <see cref="ClusterRun.Unchecked"/>.
+    /// </summary>
     public GapKinds Accepts { get; init; }
 
     /// <summary>Called in this process after each run that has passed.</summary>

@@ -3,8 +3,9 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Testing;
 
 /// <summary>
-/// A model that sees what its machine sees. Its steps get a <see cref="MachineContext"/>, in which they read the time and the version, set
-/// timers, publish messages and reject commands. It follows the committed log, so it needs no search. States must be immutable.
+/// A model of a replicated state machine that has the same inputs as the real one. Its steps get a <see cref="MachineContext"/>, in which
+/// they read the time and the version, set timers, publish messages and reject commands. It follows the committed log, so it needs no
+/// search. States must be immutable.
 /// </summary>
 /// <param name="Initial">The state before the first call.</param>
 /// <param name="Step">Returns the next state and the output of a call. A query sees the context of the last entry, and must not change it.</param>
@@ -19,9 +20,14 @@ public sealed record MachineModel<TState, TInput, TOutput>(
     /// <summary>Returns the state after one of the model's own timers. The machine may use other timers, if they have the same effects.</summary>
     public Func<TState, string, MachineContext, TState>? OnTimer { get; init; }
 
-    /// <summary>Returns the state after the group has switched to the context's version, given the former one.</summary>
+    /// <summary>
+    /// Returns the state after the state machine has switched to the version in the context. The second argument is the previous version.
+    /// </summary>
     public Func<TState, int, MachineContext, TState>? OnVersion { get; init; }
 
-    /// <summary>Whether the machine's output (third) is acceptable for the model's (second). By default, they must be equal.</summary>
+    /// <summary>
+    /// Whether the machine's output is acceptable. The arguments are the call, the model's output and the machine's output. By default, the
+    /// two outputs must be equal.
+    /// </summary>
     public Func<TInput, TOutput, TOutput, bool>? OutputMatches { get; init; }
 }

@@ -43,19 +43,22 @@ public enum SimulatedFaults
     /// <summary>All of the above. They can overlap.</summary>
     Infrastructure = (1 << 11) - 1,
 
-    /// <summary><see cref="Rollout.Restart"/>.</summary>
+    /// <summary>The nodes are restarted in turn with their disks; see <see cref="Rollout.Restart"/>.</summary>
     RollingRestart = 1 << 11,
 
-    /// <summary><see cref="Rollout.Surge"/>.</summary>
+    /// <summary>The nodes are replaced in turn by new hosts; see <see cref="Rollout.Surge"/>.</summary>
     Surge = 1 << 12,
 
-    /// <summary><see cref="Rollout.Wipe"/>.</summary>
+    /// <summary>The nodes are restarted in turn with empty disks; see <see cref="Rollout.Wipe"/>.</summary>
     Wipe = 1 << 13,
 
     /// <summary>The cluster grows or shrinks to between one and five nodes.</summary>
     Scale = 1 << 14,
 
-    /// <summary>The operator's steps. One that gives up a disk waits until the cluster is ready, and only short, mild faults overlap it.</summary>
+    /// <summary>
+    /// All actions of the operator. An action that discards a disk waits until the cluster is ready, and only short, mild faults overlap
+    /// it.
+    /// </summary>
     Operator = RollingRestart | Surge | Wipe | Scale,
 
     /// <summary>Everything.</summary>

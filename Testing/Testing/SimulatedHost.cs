@@ -8,8 +8,8 @@ using Wetware.Testing.Deterministic.Scenarios;
 namespace Wetware.Testing;
 
 /// <summary>
-/// A computer of a <see cref="SimulatedCluster"/>, with an address, a clock, a disk and one program. Relative paths and the temporary
-/// folder are on its disk. Code belongs to the host that started it, and pauses and dies with it.
+/// A host of a <see cref="SimulatedCluster"/>, with an address, a clock, a disk and one program. Relative paths and the temporary folder
+/// are on its disk. Code belongs to the host that started it, and pauses and dies with it.
 /// </summary>
 public sealed class SimulatedHost
 {
@@ -72,11 +72,11 @@ public sealed class SimulatedHost
 
     internal Computer Computer { get; }
 
-    /// <summary>Whether the deployment has started it. It may have retired it since.</summary>
+    /// <summary>Whether the host was started as a node of the cluster. This stays true after a deployment has retired it.</summary>
     internal bool IsNode { get; set; }
 
     /// <summary>
-    /// Counts the requests to start or stop the program. The end of a fault must not undo a later request of the scenario.
+    /// Counts the requests to start or stop the program, so that the end of a fault does not undo a later request of the scenario.
     /// </summary>
     internal int Orders { get; private set; }
 

@@ -22,8 +22,9 @@ public sealed record SimulatedMachine<TInput, TOutput>(
     public int? FirstVersion { get; init; }
 
     /// <summary>
-    /// Whether all timers must end when commands do. If false, they may repeat for ever, every 10 ms or more slowly. By default, those that
-    /// do so without an effect fail if commands have left more than two, or any that a model with timers does not have.
+    /// Whether all timers must end when commands do. If false, they may repeat for ever, every 10 ms or more slowly. By default, they may
+    /// repeat too, but timers that repeat without any effect count as a leak in two cases: if commands have left more than two, or if the
+    /// model has timers and all of its own have ended.
     /// </summary>
     public bool? TimersMustEnd { get; init; }
 }

@@ -15,9 +15,14 @@ public sealed class SimulationException(SimulationProblem problem, string messag
     /// <summary>The number of faults and operator actions in the shrunk scenario.</summary>
     public int Faults { get; init; }
 
-    /// <summary>The value of <see cref="ClusterSimulatorOptions.Replay"/> that repeats the shrunk run; null for the machine simulator.</summary>
+    /// <summary>
+    /// The value of <see cref="ClusterSimulatorOptions.Replay"/> that repeats the shrunk run. Null if the failure comes from the simulator
+    /// for a single state machine, not from the cluster simulator.
+    /// </summary>
     public string? Replay { get; init; }
 
-    /// <summary>The lines of all hosts in that run, in virtual time; null for the machine simulator.</summary>
+    /// <summary>
+    /// The log lines of all hosts in that run, with their virtual times. Null unless the failure comes from the cluster simulator.
+    /// </summary>
     public string? Log { get; init; }
 }

@@ -18,7 +18,7 @@ public enum SimulationProblem
     /// <summary>The machine or its invariant throws, or it rejects all commands or all queries.</summary>
     MachineFailed,
 
-    /// <summary>The cluster breaks one of its own guarantees, and the machine does not explain it.</summary>
+    /// <summary>The simulated cluster breaks one of its own guarantees, and no fault of the state machine under test explains it.</summary>
     ClusterFailed,
 
     /// <summary>Timers keep firing without a command: at once, every few milliseconds, or although they must end.</summary>

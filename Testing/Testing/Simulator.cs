@@ -39,7 +39,7 @@ public static class Simulator
         );
     }
 
-    /// <summary>The same with a model that sees time, timers and published messages.</summary>
+    /// <summary>Like the other overload, but with a model that also sees time, timers and published messages.</summary>
     /// <exception cref="SimulationException">A scenario has failed.</exception>
     /// <exception cref="WetwareOptionsException">The registration is invalid.</exception>
     public static SimulationSummary Simulate<TState, TInput, TOutput>(

@@ -47,7 +47,10 @@ public sealed class TestCluster : IAsyncDisposable
 
     private IEnumerable<WetwareNode> Running => _nodes.Where((node, index) => !node.Completion.IsCompleted && !_pauses.ContainsKey(index));
 
-    /// <summary>Starts a cluster, and waits until all nodes and machines are ready and a majority can outlive the others.</summary>
+    /// <summary>
+    /// Starts a cluster, and waits until all nodes and state machines are ready, and the cluster can survive the loss of any minority of
+    /// its voters.
+    /// </summary>
     /// <param name="nodes">From 1 to 7.</param>
     /// <param name="configure">Changes the options of the node with the given index.</param>
     /// <param name="logs">Receives the logs of all nodes.</param>
@@ -101,8 +104,8 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends a node as a crash of its process does: its connections break, it says no goodbye, and it hands nothing over. What it has written
-    /// stays on its disk. <see cref="RestartAsync"/> brings it back.
+    /// Ends a node as a crash of its process does: its connections break, it does not announce its departure, and it transfers neither its
+    /// leadership nor its votes. What it has written stays on its disk. <see cref="RestartAsync"/> brings it back.
     /// </summary>
     public async Task KillAsync(WetwareNode node)
     {
@@ -172,7 +175,8 @@ public sealed class TestCluster : IAsyncDisposable
             }
             catch (WetwareException failure) when (failure.Reason == FailureReason.OutcomeUnknown)
             {
-                // The jump has ended the client's command session during a change of the leader. A second tick does no harm.
+                // The jump has expired the client's command session (its state for deduplicating retries) during a change of the leader. A
+                // second tick does no harm.
                 await Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick.In(group), cancellationToken).ConfigureAwait(false);
             }
         }
@@ -269,7 +273,8 @@ public sealed class TestCluster : IAsyncDisposable
         await WaitAsync($"{voters} voters", () => _nodes.TrueForAll(IsSettled), cancellationToken).ConfigureAwait(false);
         if (voters > 1)
         {
-            // Until the joint configuration ends, a quorum still needs the founder. A command committed now follows the entry that ends it.
+            // Until the joint configuration ends, a quorum still needs the first node. So commit a command: it follows the entry that ends
+            // the joint configuration.
             await _nodes[0].Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick, cancellationToken).ConfigureAwait(false);
             foreach (var consensus in _nodes.Select(static node => node.Consensus))
             {

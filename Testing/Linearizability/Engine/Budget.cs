@@ -11,7 +11,7 @@ internal readonly record struct Budget(long Deadline, long BytesMax, long StepsM
 {
     public static Budget Unlimited => new(long.MaxValue, long.MaxValue, long.MaxValue, default);
 
-    /// <summary>What has run out, for a report.</summary>
+    /// <summary>The name of the resource that has run out, for a report.</summary>
     public string Exhausted => IsLate ? "time" : "memory";
 
     public bool IsLate => Stopwatch.GetTimestamp() > Deadline || Cancellation.IsCancellationRequested;

@@ -5,7 +5,7 @@ namespace Wetware.Linearizability.Engine;
 /// </summary>
 internal interface IMonitor<TInput, TOutput>
 {
-    /// <summary>The verdict; null if the history is not of the form that the monitor decides.</summary>
+    /// <summary>Decides a history; returns null if it is not of a form that this checker supports.</summary>
     /// <param name="history">The operations of one partition.</param>
     /// <param name="order">
     /// An empty list. For a linearizable history, it receives the positions in a valid order. Otherwise, it may receive an order that is

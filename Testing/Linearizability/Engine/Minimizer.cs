@@ -59,7 +59,10 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         Operation<TInput, TOutput>[] With(int[] some, Operation<TInput, TOutput> last) => [.. some.Select(at => cut[at]), last];
     }
 
-    /// <summary>The history as it was known at the return of an operation. Later invocations stay, but constrain nothing.</summary>
+    /// <summary>
+    /// The history as it was known when the operation at <c>last</c> returned. Operations that end later get an unknown outcome, so they
+    /// constrain nothing.
+    /// </summary>
     public static Operation<TInput, TOutput>[] Cut(Operation<TInput, TOutput>[] all, int last)
     {
         var cut = (Operation<TInput, TOutput>[])all.Clone();

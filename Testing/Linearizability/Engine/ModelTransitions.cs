@@ -8,7 +8,7 @@ namespace Wetware.Linearizability.Engine;
 /// </summary>
 internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
 {
-    /// <summary>The size of an entry in the tables of states, which are half empty after they have grown.</summary>
+    /// <summary>The estimated bytes of an entry in the tables of states, which are half empty after they have grown.</summary>
     private const int EntryBytes = 64;
 
     private readonly Model<TState, TInput, TOutput> _model;

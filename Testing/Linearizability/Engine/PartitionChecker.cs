@@ -60,7 +60,9 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
 
     /// <param name="operations">Those of one partition, none of them failed.</param>
     /// <param name="budget">What the search may use.</param>
-    /// <param name="excused">The position of an operation that must take effect in time, but may have any output.</param>
+    /// <param name="excused">
+    /// The position of an operation that must take effect between its invocation and its return, but may have any output; -1 for none.
+    /// </param>
     public Verdict Search(Operation<TInput, TOutput>[] operations, Budget budget, int excused = -1)
     {
         try

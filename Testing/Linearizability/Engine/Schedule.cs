@@ -48,7 +48,9 @@ internal sealed class Schedule
     /// </summary>
     public long Bytes => (3L * sizeof(int) * _candidates.Count) + ((long)Returned.Length * Limits.OperationBytes);
 
-    /// <summary>The operations in progress at return p, by their returns. The first of them is p.</summary>
+    /// <summary>
+    /// The operations in progress at return number p, in the order of their returns. The first of them is operation p itself.
+    /// </summary>
     public ReadOnlySpan<int> Candidates(int p) => CollectionsMarshal.AsSpan(_candidates)[_ranges[p]];
 
     /// <summary>Loads the operations of a partition.</summary>

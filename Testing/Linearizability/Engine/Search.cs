@@ -26,7 +26,7 @@ internal sealed class Search
     /// <summary>The number of configurations that the last run expanded.</summary>
     public long Nodes { get; private set; }
 
-    /// <summary>The order that satisfied the most returns, as positions in the history. Valid until the next run.</summary>
+    /// <summary>The valid partial order that got past the most returns, as positions in the history. Valid until the next run.</summary>
     public ReadOnlySpan<int> Best => _trail.Best;
 
     /// <param name="schedule">The part to linearize.</param>

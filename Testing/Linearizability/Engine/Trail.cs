@@ -1,6 +1,8 @@
 namespace Wetware.Linearizability.Engine;
 
-/// <summary>The linearized operations of the search's current position, and of the position that satisfied the most returns.</summary>
+/// <summary>
+/// The order of linearized operations on the search's current path, and the order on the path that has got past the most returns.
+/// </summary>
 internal sealed class Trail
 {
     private int[] _now = [];

@@ -8,7 +8,7 @@ internal sealed class Completions
 {
     private readonly Structure _values = new();
 
-    /// <summary>Whether the completion has a value that differs from the call's argument, and so is an output.</summary>
+    /// <summary>Whether the completion event has a value that differs from the call's argument, and so is an output.</summary>
     public bool HasOwnValue(Operation<FileCall, bool> one) =>
         one is { IsKnown: true, Input: { Value: not null } call } && !_values.AreEqual(call.Value, call.Argument);
 
@@ -28,7 +28,9 @@ internal sealed class Completions
             _ => throw new HistoryFormatException(one.Input.EndLine, "'result' must be true or false"),
         };
 
-    /// <summary>The output of a call that has none. Its completion may repeat the argument or confirm it, but say nothing else.</summary>
+    /// <summary>
+    /// Validates the completion event of a call that has no output. It may repeat the argument or confirm success, but say nothing else.
+    /// </summary>
     public string Done(Operation<FileCall, bool> one)
     {
         if (

@@ -23,13 +23,13 @@ internal sealed class EventPairing
 
     public bool IsTextLog { get; private set; }
 
-    /// <summary>Whether each line is a whole call with its start and its end.</summary>
+    /// <summary>Whether each line of the file describes a whole call with its start and end times, instead of one event.</summary>
     public bool HasIntervals => _hasTimes == true;
 
     /// <summary>The rank of each event by its own time, or else by its index; null unless all have one.</summary>
     public int[]? Clock { get; private set; }
 
-    /// <summary>The first line whose event is earlier by the clock than the one before it.</summary>
+    /// <summary>The first line whose timestamp is earlier than that of the event before it; null if the file is in order.</summary>
     public int? LineOutOfTime { get; private set; }
 
     public void Add(FileEvent next)

@@ -207,7 +207,7 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
 
     private CheckResult CheckMap()
     {
-        // Many stores read a missing key as "". That is only ambiguous if somebody writes "".
+        // Many stores return "" for a missing key. So read "" as missing, unless some call writes "".
         var isEmptyMissing = !Array.Exists(calls, static one =>
             one.Input is { Function: not ("get" or "read"), Argument: "" or (object?[] and [_, ""]) }
         );

@@ -1,6 +1,9 @@
 namespace Wetware.Linearizability.Fuzzing;
 
-/// <summary>The history of one run. Each call has its own slot, so that recording neither locks nor allocates, which would hide races.</summary>
+/// <summary>
+/// The history of one run on real threads. Each call has a preallocated slot, so that recording neither locks nor allocates, which would
+/// hide races.
+/// </summary>
 internal sealed class Execution<TInput, TOutput>
 {
     private const long NotInvoked = -1;

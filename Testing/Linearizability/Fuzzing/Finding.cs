@@ -9,7 +9,7 @@ namespace Wetware.Linearizability.Fuzzing;
 /// <param name="Exception">What the code under test threw.</param>
 internal sealed record Finding(string? Text, CheckResult? Result = null, Exception? Exception = null)
 {
-    /// <summary>Whether simpler programs are worth trying. A run that hangs or is undecided takes too long for that.</summary>
+    /// <summary>Whether shrinking the program is worth trying. A run that hangs or is undecided takes too long for that.</summary>
     public bool CanShrink => Exception is not null || Result?.Verdict == Verdict.NotLinearizable;
 
     public Interleaving? Interleaving { get; private init; }

@@ -18,7 +18,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
     /// <summary>The number of random calls from which one is chosen at each step of filling the object.</summary>
     private const int FillChoices = 6;
 
-    /// <summary>The first programs are small, so that a simple bug needs little shrinking.</summary>
+    /// <summary>The number of initial programs that are kept small, so that a simple bug needs little shrinking.</summary>
     private const int SmallPrograms = 40;
 
     private readonly Dictionary<ValueTuple<object?>, TState> _states = new(new ValueComparer<ValueTuple<object?>>());

@@ -36,7 +36,7 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
     /// <summary>Runs a program at least once, each time on a new object.</summary>
     /// <param name="program">The program.</param>
     /// <param name="count">The most runs.</param>
-    /// <param name="mayWait">Whether the calls in progress may block for ever. Then their run is the last.</param>
+    /// <param name="mayWait">Returns whether the model allows the calls in progress to block for ever. If so, that run is the last.</param>
     public Execution<TInput, TOutput>[] Run(ConcurrentProgram<TInput> program, int count, Func<Operation<TInput, TOutput>[], bool> mayWait)
     {
         var batch = new Batch(Math.Max(1, program.Clients.Length), Math.Min(count, BatchRunsMax));

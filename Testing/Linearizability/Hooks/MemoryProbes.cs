@@ -49,7 +49,7 @@ internal static class MemoryProbes
         }
     }
 
-    /// <summary>The same with a range in bytes, as <see cref="Buffer"/> takes it.</summary>
+    /// <summary>Like OfArray, but with a range in bytes, as <see cref="Buffer"/> takes it.</summary>
     public static void OfBytes(Array? array, int start, int count, Use use)
     {
         if (array is not null && count > 0 && ControlledThread.Current is { } thread)

@@ -15,7 +15,7 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
 
     public int Step { get; init; }
 
-    /// <summary>Its number among the accesses of the run.</summary>
+    /// <summary>The sequence number of this access within the run.</summary>
     public int Time { get; init; }
 
     /// <summary>The elements that it uses, if the target is an array or a span.</summary>

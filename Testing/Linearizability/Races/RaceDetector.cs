@@ -44,7 +44,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     private int _time;
     private int _threads;
 
-    /// <summary>The first access of an unordered pair in this run.</summary>
+    /// <summary>The first access of a pair that this run has found to conflict without an order between them; null for none.</summary>
     public Access? Suspect { get; private set; }
 
     /// <summary>

@@ -41,7 +41,7 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 
     public int Steps { get; set; }
 
-    /// <summary>The site (place in the code) that the thread passed last, or before which it is stopped.</summary>
+    /// <summary>The place in the code (the site) that the thread passed last, or before which it is stopped.</summary>
     public SiteId Site { get; set; }
 
     /// <summary>
@@ -69,7 +69,7 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>Its entry in vector clocks; negative until it needs one.</summary>
     public int Slot { get; set; } = -1;
 
-    /// <summary>The timer that has started or woken it, or the work that started it.</summary>
+    /// <summary>The timer that has started or woken this thread, directly or through the thread that started it.</summary>
     public VirtualTimer? Cause { get; set; }
 
     /// <summary>Whether a timer has started or woken it, and it has not run since.</summary>

@@ -27,7 +27,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private readonly List<ControlledThread> _held = [];
     private readonly List<int> _stops = [];
 
-    /// <summary>The steps of this run that each combination of the filters lets through.</summary>
+    /// <summary>For each combination of the filters above, the number of this run's steps that pass it.</summary>
     private readonly int[] _steps = new int[8];
     private Prng _random = new(seed);
 

@@ -7,7 +7,7 @@ namespace Wetware.Linearizability.Scheduling;
 /// </summary>
 /// <param name="Activity">What the thread was doing.</param>
 /// <param name="Step">Its steps in that activity.</param>
-/// <param name="Target">The id of the thread that ran next, or <see cref="Jump"/>.</param>
+/// <param name="Target">The id of the thread that ran next, or <see cref="Jump"/> for a jump of time.</param>
 internal readonly record struct Switch(int Activity, int Step, int Target)
 {
     /// <summary>The value of <c>Target</c> which means that virtual time has jumped to a distant timer.</summary>

@@ -24,7 +24,7 @@ internal static class Lookalikes
     /// Refuses keys that have the same content but are unequal. Each would get its own state in the model, so a lost write would pass the
     /// check.
     /// </summary>
-    /// <exception cref="NotSupportedException">Two keys look alike.</exception>
+    /// <exception cref="NotSupportedException">Two unequal keys have the same content.</exception>
     public static void RefuseKeys(IEnumerable<object?> keys)
     {
         if (Among(keys) is { } problem)

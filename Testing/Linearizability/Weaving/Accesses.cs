@@ -53,7 +53,7 @@ internal static class Accesses
         };
     }
 
-    /// <summary>A call of the base library that synchronizes, or that may touch shared memory; otherwise null.</summary>
+    /// <summary>Describes a call of the base library that synchronizes, or that may touch shared memory; null for any other call.</summary>
     public static Access? OfCall(MethodReference callee, Instruction? previous)
     {
         var (type, space) = (callee.DeclaringType, HookTable.NamespaceOf(callee.DeclaringType));

@@ -1,7 +1,10 @@
 namespace Wetware.Linearizability.Weaving;
 
-/// <summary>The objects that are compared by reference, each with its copy on the other side of a sandbox.</summary>
-/// <param name="outer">Those that live longer.</param>
+/// <summary>
+/// Pairs each object that is compared by reference with its copy on the other side of the sandbox (the rewritten copy of the code), so that
+/// copying preserves identity.
+/// </summary>
+/// <param name="outer">Longer-lived pairs, which are searched too.</param>
 internal sealed class Twins(Twins? outer = null)
 {
     private readonly Dictionary<object, object> _others = new(ReferenceEqualityComparer.Instance);

@@ -4,8 +4,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Testing.Disks;
 
 /// <summary>
-/// A folder on a disk with the given faults, which are the same for the same seed. Only synced writes surely survive a crash. Names become
-/// durable when the folder is synced. Otherwise, only the first of the changes may survive.
+/// A simulated folder on a disk with the given faults. The same seed gives the same faults. Only synced writes are sure to survive a crash.
+/// Changes of names become durable when the folder is synced; of the unsynced ones, a crash keeps a random prefix.
 /// </summary>
 internal sealed class SimulatedDisk : IFileSystem
 {
@@ -36,7 +36,7 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>The maximum number of bytes in all files together.</summary>
     public long Capacity { get; set; } = long.MaxValue;
 
-    /// <summary>Whether the next possible write is written to another position of its file. Applies only once.</summary>
+    /// <summary>Whether the next write is misdirected, if possible: written to a wrong position of its file. Applies only once.</summary>
     public bool IsNextAstray { get; set; }
 
     /// <summary>Whether background work always runs at once.</summary>
@@ -147,7 +147,9 @@ internal sealed class SimulatedDisk : IFileSystem
         SimulatedInode CopyOf(SimulatedInode inode) => inodes.TryGetValue(inode, out var known) ? known : inodes[inode] = inode.Copy();
     }
 
-    /// <summary>Only the process ends. All its writes can still be read.</summary>
+    /// <summary>
+    /// Simulates a crash of the process, but not of the host. All its writes can still be read, including the unsynced ones.
+    /// </summary>
     public void Restart()
     {
         _life++;

@@ -57,7 +57,7 @@ internal sealed class SimulatedInode(int sectorBytes)
         }
     }
 
-    /// <summary>Makes a length visible and durable without writing, like preallocation.</summary>
+    /// <summary>Extends the file without writing to it, like preallocation.</summary>
     public void Allocate(long length) => Length = Math.Max(Length, length);
 
     /// <summary>Sets the length. What is cut off is gone at once, also after a crash.</summary>

@@ -9,7 +9,7 @@ internal sealed class SparseBytes(int pageBytes)
 
     public SparseBytes Copy() => new(pageBytes) { _pages = Array.ConvertAll(_pages, static page => page?.ToArray()) };
 
-    /// <summary>Bytes of one page, to change them.</summary>
+    /// <summary>Returns a writable range, which must lie within one page.</summary>
     public Span<byte> At(long offset, int length)
     {
         var page = (int)(offset / pageBytes);
@@ -45,7 +45,7 @@ internal sealed class SparseBytes(int pageBytes)
         }
     }
 
-    /// <summary>Copies bytes of one page.</summary>
+    /// <summary>Copies a range, which must lie within one page.</summary>
     public void CopyTo(SparseBytes other, long offset, int length)
     {
         if (Has(offset) || other.Has(offset))

@@ -2,7 +2,9 @@ using System.Net.Sockets;
 
 namespace Wetware.Testing.Faults;
 
-/// <summary>The dialing end of a connection. It holds the data of both directions while its link is cut.</summary>
+/// <summary>
+/// The client end of a connection in a test network. While its link is cut, it delays the data in both directions, without an error.
+/// </summary>
 internal sealed class LinkStream(TestNetwork network, int from, int to, Socket socket) : NetworkStream(socket, ownsSocket: true)
 {
     // A source without a timer has no resources to release, and calls in progress still read its token.

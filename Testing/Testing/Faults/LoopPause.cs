@@ -3,7 +3,10 @@ using Wetware.Host.Consensus;
 
 namespace Wetware.Testing.Faults;
 
-/// <summary>Holds a node's Raft loop, so that it neither ticks nor applies, and a leader does not notice that it was replaced.</summary>
+/// <summary>
+/// Blocks a node's Raft loop, so that the node neither advances its Raft timers nor applies entries. A paused leader does not notice that
+/// it was replaced.
+/// </summary>
 internal sealed class LoopPause
 {
     private readonly TaskCompletionSource _resumed = new();
@@ -18,12 +21,12 @@ internal sealed class LoopPause
             _resumed.Task.Wait();
         };
 
-        // turnsMax: 0 keeps Post from running the loop on this thread, which the hold would block.
+        // turnsMax: 0 keeps Post from running the Raft loop on this thread, which the pause would then block.
         _ = loop.Post(new RaftEvent(RaftEventKind.Call, node.Consensus.Group.Id) { Subject = hold }, turnsMax: 0);
         Held = Task.WhenAny(_held.Task, loop.Ended);
     }
 
-    /// <summary>Completes when the loop stands still.</summary>
+    /// <summary>Completes when the Raft loop is blocked, or has ended.</summary>
     public Task Held { get; }
 
     public void Resume() => _resumed.TrySetResult();

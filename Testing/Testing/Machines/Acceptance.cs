@@ -2,10 +2,14 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>Notices a machine that refuses all its commands or all its queries, which fits most models and checks nothing.</summary>
+/// <summary>
+/// Detects a state machine that rejects all its commands or all its queries. Such a run would satisfy most models, but check nothing.
+/// </summary>
 internal sealed class Acceptance
 {
-    /// <summary>The first refusal of queries and of commands; null once one was accepted.</summary>
+    /// <summary>
+    /// The first rejection of a query (key true) and of a command (key false); null once a call of that kind was accepted.
+    /// </summary>
     private readonly Dictionary<bool, string?> _refusals = [];
 
     /// <summary>What was refused throughout, with an example; null if nothing was.</summary>

@@ -2,7 +2,7 @@ using Wetware.Linearizability;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>What the clients have seen must be linearizable.</summary>
+/// <summary>Checks a state machine against an ordinary model: the history that its clients have seen must be linearizable.</summary>
 internal sealed class HistorySpecification<TState, TInput, TOutput>(
     Model<TState, TInput, TOutput> model,
     CheckOptions budgets,

@@ -3,7 +3,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>Disposes of the instances that a scenario has created.</summary>
+/// <summary>Tracks the instances of the state machine that a scenario creates, and disposes of them.</summary>
 internal sealed class Instances : IDisposable
 {
     private readonly List<IReplicatedMachine> _all = [];
@@ -18,6 +18,6 @@ internal sealed class Instances : IDisposable
             },
         };
 
-    /// <summary>As on a node, a failed disposal does not stop the machine.</summary>
+    /// <summary>Disposes of all instances. As on a real node, a failed disposal does not stop the state machine.</summary>
     public void Dispose() => _all.ForEach(static machine => MachineInstance.Dispose(machine));
 }

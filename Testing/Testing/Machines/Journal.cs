@@ -3,13 +3,19 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>The committed log of a run, and how one instance behaved that applied all of it and never loaded a snapshot.</summary>
+/// <summary>
+/// The committed log of a simulated run, and the behaviour of a reference instance of the state machine, which has applied all of it and
+/// never loaded a snapshot.
+/// </summary>
 /// <param name="registration">The machine.</param>
 /// <param name="queries">All queries of the scenario.</param>
 /// <param name="invariant">Checks the instance after each entry.</param>
 internal sealed class Journal(MachineRegistration registration, byte[][] queries, Action<IReplicatedMachine>? invariant)
 {
-    /// <summary>The ticks that are added after a run, so that the timers which it has left are checked like commands.</summary>
+    /// <summary>
+    /// The most ticks (entries that only advance the clock) that are added after a run, so that its remaining timers are checked like
+    /// commands.
+    /// </summary>
     private const int TicksMax = 12;
 
     /// <summary>A timer beyond this many milliseconds, a hundred years, stands for never.</summary>
@@ -37,7 +43,7 @@ internal sealed class Journal(MachineRegistration registration, byte[][] queries
 
     public long Published { get; private set; }
 
-    /// <summary>A new instance after the entry at a position.</summary>
+    /// <summary>Creates a new instance, and applies the log to it up to and including the entry at a position.</summary>
     public MachineCore Rebuild(int after, MachineRegistration? build = null)
     {
         var core = new MachineCore(build ?? registration);
@@ -67,7 +73,10 @@ internal sealed class Journal(MachineRegistration registration, byte[][] queries
         }
     }
 
-    /// <summary>A replica is about to apply an entry. Only the first one to reach it adds it.</summary>
+    /// <summary>
+    /// Records an entry that a replica is about to apply, and applies it to the reference instance. Does nothing if another replica has
+    /// reached it first.
+    /// </summary>
     public void Add(LogEntry entry)
     {
         if (entry.Index <= Reference.Applied)

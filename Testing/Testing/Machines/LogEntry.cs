@@ -6,11 +6,11 @@ namespace Wetware.Testing.Machines;
 
 /// <summary>A committed entry of a simulated machine.</summary>
 /// <param name="Index">Its place in the log.</param>
-/// <param name="Time">When the leader took it.</param>
+/// <param name="Time">The time at which the leader accepted it, in milliseconds.</param>
 /// <param name="Request">A <see cref="MachineRequest"/> with its body.</param>
 internal sealed record LogEntry(LogIndex Index, ulong Time, byte[] Request)
 {
-    /// <summary>The next entry of a replica, which moves its clock to a time.</summary>
+    /// <summary>Creates a tick: an entry at the replica's next index that only advances its clock to the given time.</summary>
     public static LogEntry Tick(MachineCore core, ulong time) =>
         new(new(core.Applied.Value + 1), core.Clock, new MachineRequest(MachineRequestKind.Tick, Number: time).Encode());
 

@@ -43,7 +43,8 @@ internal sealed class LogSpecification<TState, TInput, TOutput>(MachineModel<TSt
             }
         }
 
-        // Fire the model's remaining timers: the machine's own timers may have used up the journal's extra ticks.
+        // Fire the model's remaining timers: the real machine's timers may have used up the limited number of clock ticks that are added
+        // after a run.
         for (var left = core.TimerCount; left > 0 && journal.IsNear(core.NextDue); left--)
         {
             _ = Apply(LogEntry.Tick(core, core.NextDue), core);

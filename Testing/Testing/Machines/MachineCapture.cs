@@ -5,7 +5,10 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>A snapshot of a user's machine. A copy is written as late as possible, and any other state at once.</summary>
+/// <summary>
+/// A snapshot of a user's state machine. If the machine hands out a copy of its state, that copy is serialized as late as possible.
+/// Otherwise, the state is serialized at once.
+/// </summary>
 internal sealed class MachineCapture : IStateCapture
 {
     private readonly Lazy<byte[]> _bytes;
@@ -13,7 +16,8 @@ internal sealed class MachineCapture : IStateCapture
     /// <exception cref="MachineStoppedException">The machine has thrown.</exception>
     public MachineCapture(MachineCore core)
     {
-        // The simulator founds a group with a snapshot. The machine is not asked for one before it has a version.
+        // The simulator creates each Raft group from an initial snapshot. That snapshot is empty, because the state machine has no version
+        // yet, and must not be asked to save itself.
         var (write, isCopy) = core.Applied == default ? (static _ => { }, false) : Guard(() => (core.Capture(out var copies), copies));
         _bytes = new(() =>
             Guard(() =>
@@ -38,7 +42,7 @@ internal sealed class MachineCapture : IStateCapture
         return snapshot.Length == 0 ? new(registration) : MachineCore.Load(registration, input);
     }
 
-    /// <summary>The part of a snapshot that the machine writes.</summary>
+    /// <summary>The part of a snapshot that the user's state machine writes, without the replica's own data.</summary>
     public static byte[] StateOf(MachineCore core) =>
         Guard(() =>
         {

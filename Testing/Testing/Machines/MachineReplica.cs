@@ -5,7 +5,9 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>A user's machine on a simulated node. It runs on the loop, where a real node gives it a thread.</summary>
+/// <summary>
+/// A user's state machine on a simulated node. It runs directly on the Raft loop, whereas a real node gives it its own thread.
+/// </summary>
 internal sealed class MachineReplica(Journal journal) : IReplicatedState
 {
     private MachineCore _core = new(journal.Registration);

@@ -12,8 +12,9 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Testing.Machines;
 
 /// <summary>
-/// The clients of a scenario. Each opens a session, and repeats a command until it has a reply, like a real client. The last client starts
-/// the machine and does the maintenance.
+/// The clients of a scenario. Each opens a command session, by which retries are deduplicated, and repeats a command until it has a reply,
+/// like a real client. The last client starts the state machine, and proposes the maintenance: timer ticks, relays of messages and switches
+/// of the version.
 /// </summary>
 internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 {
@@ -45,7 +46,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 
     public Journal Journal { get; }
 
-    /// <summary>The cluster in which faults happen.</summary>
+    /// <summary>The simulated cluster into which the workload injects its planned faults.</summary>
     public Simulation? World { get; set; }
 
     public required Acceptance Acceptance { get; init; }

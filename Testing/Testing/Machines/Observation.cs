@@ -2,10 +2,12 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>All that others can see of a replica after an entry. Recordings store it under these names.</summary>
+/// <summary>
+/// Everything that can be observed of a replica after it has applied an entry. Do not rename the members: recordings store them by name.
+/// </summary>
 /// <param name="Reply">The reply to the entry; empty after a snapshot was loaded.</param>
 /// <param name="Answers">The answers to all queries of the scenario; none if it was not asked.</param>
-/// <param name="Messages">The published messages that wait.</param>
+/// <param name="Messages">The messages that the state machine has published, and that have not reached their queues yet.</param>
 /// <param name="NextDue">The time of the next timer.</param>
 /// <param name="Digest">The machine's digest.</param>
 internal sealed record Observation(byte[] Reply, byte[][] Answers, PublishedMessage[] Messages, ulong NextDue, ulong? Digest)

@@ -5,13 +5,17 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>A rewritten copy of the machine's code, with static fields, string hashes and a clock of its own, as on another node.</summary>
+/// <summary>
+/// Simulates another node's process: a rewritten copy of the state machine's code, with its own static fields, string hashes and clock.
+/// </summary>
 internal sealed class OtherProcess(MachineRegistration registration, int hashSeed, string[] libraries) : IDisposable
 {
     private Sandbox? _sandbox;
     private Func<IReplicatedMachine>? _create;
 
-    /// <summary>Runs code that creates instances there. They must not outlive it.</summary>
+    /// <summary>
+    /// Runs code that creates instances of the state machine in that copy. The instances must not be used after the code has returned.
+    /// </summary>
     public T Run<T>(DateTime now, Func<MachineRegistration, VirtualHost, T> use)
     {
         VirtualHost.Current = new(now, seed: 0, hashSeed);

@@ -4,7 +4,10 @@ using Wetware.Testing.Simulations;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>A fault or an action of the operator. It follows a call instead of a time, so that it stays relevant while calls are removed.</summary>
+/// <summary>
+/// A fault or an action of the operator. It is scheduled after a number of calls instead of at a time, so that it stays relevant while
+/// shrinking removes calls.
+/// </summary>
 /// <param name="AfterCalls">The number of calls that have begun before it.</param>
 /// <param name="Node">The node, modulo their number.</param>
 /// <param name="Name">What it does, for reports. A hash sign stands for the node.</param>

@@ -4,17 +4,21 @@ using Wetware.Queue.Applications;
 namespace Wetware.Testing.Machines;
 
 /// <summary>
-/// Finds what all instances in one process agree on, but real replicas do not: the wall clock and the hashes of strings. It compares copies
-/// that differ in only one of them. None uses those of this process, so a seed replays a finding.
+/// Finds a state machine's dependence on things that are equal within one process, but differ between real replicas: the wall clock and the
+/// hashes of strings. It compares rewritten copies of the machine that differ in only one of the two. No copy uses the clock or the hashes
+/// of this process, so a seed replays a finding.
 /// </summary>
 internal sealed class ProcessComparison(MachineRegistration registration) : IDisposable
 {
     private const string Concurrent = "System.Collections.Concurrent";
 
-    /// <summary>A Wednesday noon.</summary>
+    /// <summary>The wall clock of the baseline copy: noon on a Wednesday.</summary>
     private static readonly DateTime s_date = new(2025, 1, 1, 12, 0, 0, DateTimeKind.Utc);
 
-    /// <summary>Before and after any time that a machine would compare with, at other hours of a weekend.</summary>
+    /// <summary>
+    /// Wall clocks for the other copies: before and after any date that a state machine is likely to compare with, on weekends and at other
+    /// hours.
+    /// </summary>
     private static readonly DateTime[] s_otherDates =
     [
         new(1969, 6, 15, 3, 17, 41, DateTimeKind.Utc),
@@ -27,8 +31,8 @@ internal sealed class ProcessComparison(MachineRegistration registration) : IDis
     private static readonly int[] s_hashSeeds = [0, -1, 1];
 
     /// <summary>
-    /// The sets of base libraries to rewrite, tried in order. A rewritten type cannot be passed to shared code, so a machine that
-    /// does so falls back to a smaller set.
+    /// The sets of base libraries to rewrite, tried in order. A rewritten type cannot be passed to code that is not rewritten, so for a
+    /// state machine that does that, a smaller set is used.
     /// </summary>
     private readonly Queue<string[]> _libraries = new([
         [Concurrent, "System.Collections.Immutable"],
@@ -39,7 +43,7 @@ internal sealed class ProcessComparison(MachineRegistration registration) : IDis
     /// <summary>Why the machine's code cannot be copied; null if it can.</summary>
     public string? Obstacle { get; private set; }
 
-    /// <summary>Whether all copies have saved equal states as equal bytes.</summary>
+    /// <summary>Whether all copies of the state machine have saved equal states as equal bytes.</summary>
     public bool HasStableSnapshots { get; private set; } = true;
 
     public Defect? FindDefect(Journal journal, INarrator narrator)

@@ -3,7 +3,7 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>A scenario as one build of a machine has run it. Later builds read this, so its names never change.</summary>
+/// <summary>A scenario as one build of a state machine has run it. Do not rename the members: later builds read this from a file.</summary>
 internal sealed record RecordedRun(RecordedRun.Query[] Queries, RecordedRun.Step[] Steps) : INarrator
 {
     /// <summary>Entries between two recorded snapshots.</summary>

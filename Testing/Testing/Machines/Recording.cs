@@ -34,7 +34,9 @@ internal sealed record Recording(int Format, bool HasStableSnapshots, List<Recor
         }
     }
 
-    /// <summary>The file appears whole, and never replaces another: that may be the only record of a released build.</summary>
+    /// <summary>
+    /// Writes the recording atomically. It never replaces an existing file, which may be the only record of a released build.
+    /// </summary>
     public void Write(string path)
     {
         var partial = $"{path}.partial";

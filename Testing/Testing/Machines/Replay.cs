@@ -6,21 +6,27 @@ using Wetware.Queue.Applications;
 namespace Wetware.Testing.Machines;
 
 /// <summary>
-/// Applies the log of a run to further instances, and compares them with the journal. Each differs from the journal's instance in one way,
-/// so a difference names its cause: nothing but the instance, the absence of queries, or a snapshot.
+/// Applies the log of a run to further instances of the state machine, and compares them with the reference instance of the run's Journal.
+/// Each instance differs from the reference in one way, so a difference shows its cause. A plain second instance reveals nondeterminism.
+/// One that answers no queries reveals a query that changes the state. One that loads a snapshot reveals an incomplete snapshot.
 /// </summary>
 internal sealed class Replay<TInput, TOutput>(MachineWorkload<TInput, TOutput> workload)
 {
-    /// <summary>Replays before another cause is blamed. A machine that is rarely nondeterministic can agree with itself by chance.</summary>
+    /// <summary>
+    /// The number of plain replays that must agree before a failure is attributed to something other than nondeterminism. A rarely
+    /// nondeterministic machine can agree with itself by chance.
+    /// </summary>
     private const int Confirmations = 40;
 
-    /// <summary>Places in the log at which a snapshot is tried. Each costs a replay of the rest.</summary>
+    /// <summary>
+    /// The most positions in the log at which saving and loading a snapshot is tested. Each costs a replay of the remaining log.
+    /// </summary>
     private const int SnapshotsMax = 8;
 
     private readonly Journal _journal = workload.Journal;
     private readonly Transcript _expected = new(workload.Journal.Queries, workload.Journal.Steps, workload);
 
-    /// <param name="hasFailed">Whether the run has failed for some reason, so that no effort is spared.</param>
+    /// <param name="hasFailed">Whether the run has already failed for some reason. If so, the checks are more thorough.</param>
     public Defect? FindDefect(bool hasFailed)
     {
         var other = FindChangingQuery() ?? FindIncompleteSnapshot(hasFailed);
@@ -89,7 +95,8 @@ internal sealed class Replay<TInput, TOutput>(MachineWorkload<TInput, TOutput> w
         }
         catch (MachineStoppedException failure) when (failure.InnerException is null)
         {
-            // The machine has not thrown, so the replica has refused the state that it loaded.
+            // The state machine has not thrown. So the replica has rejected the loaded state, because its digest differs from the saved
+            // one.
             return "had another digest";
         }
     }

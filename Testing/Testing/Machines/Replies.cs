@@ -4,7 +4,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>Takes the replies of a replica apart.</summary>
+/// <summary>Parses the replies of a state machine's replica into their status and body.</summary>
 internal static class Replies
 {
     public static MachineStatus StatusOf(ReadOnlySpan<byte> reply, bool isQuery, out byte[] body)

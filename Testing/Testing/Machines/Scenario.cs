@@ -16,11 +16,15 @@ internal sealed record Scenario<TInput>(ulong Seed, ConcurrentProgram<TInput> Pr
         $"{Program.Count} call{(Program.Count == 1 ? "" : "s")} and {Faults.Length} fault{(Faults.Length == 1 ? "" : "s")}";
 
     /// <summary>
-    /// The number of calls that begin below cluster level 4. It is zero except in every fourth scenario, where it may cover all calls.
+    /// The number of calls that begin before the cluster is upgraded to cluster level 4 (a version of the replicated behaviour). It is zero
+    /// except in every fourth scenario, where it may cover all calls.
     /// </summary>
     public int CallsBeforeUpgrade => Seed % 4 == 0 ? (int)(Seed / 4 % 50) : 0;
 
-    /// <summary>The cluster. One client more than the program has does the maintenance. Snapshots are so frequent that most runs load one.</summary>
+    /// <summary>
+    /// The parameters of the simulated cluster. It has one extra client, which proposes timer ticks and other maintenance. Snapshots are so
+    /// frequent that most runs load one.
+    /// </summary>
     public SimulationOptions World
     {
         get

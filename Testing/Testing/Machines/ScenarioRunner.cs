@@ -12,7 +12,10 @@ internal sealed class ScenarioRunner<TInput, TOutput>(
     CancellationToken cancellationToken
 )
 {
-    /// <summary>Events for each call and fault, while faults last and again afterwards. A call takes about a hundred.</summary>
+    /// <summary>
+    /// The most simulation events for each call and fault. The limit applies once while faults last, and again afterwards. A call takes
+    /// about a hundred.
+    /// </summary>
     private const long EventsPerCallMax = 2_000;
 
     public Acceptance Acceptance { get; } = new();

@@ -2,10 +2,13 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>Lets time pass without commands. A timer may repeat for ever, but not so fast that its entries fill the log.</summary>
+/// <summary>
+/// Checks a state machine's timers by letting time pass without commands. A timer may repeat for ever, but not so fast that its entries
+/// fill the log.
+/// </summary>
 internal static class TimerCheck
 {
-    /// <summary>Ticks over which the pace of timers is measured.</summary>
+    /// <summary>The number of ticks (entries that fire timers) over which the average period of timers is measured.</summary>
     private const int WindowTicks = 50;
 
     /// <summary>Ticks after which timers count as endless.</summary>
@@ -15,7 +18,7 @@ internal static class TimerCheck
     private const int PeriodMillisecondsMin = 10;
 
     /// <param name="journal">The log.</param>
-    /// <param name="mustEnd">Whether a slow timer must end too.</param>
+    /// <param name="mustEnd">Whether timers must eventually stop, even if they repeat slowly enough.</param>
     public static Defect? FindDefect(Journal journal, bool mustEnd)
     {
         var core = journal.IsNear(journal.Reference.NextDue) ? journal.Rebuild(journal.Steps.Count - 1) : null;

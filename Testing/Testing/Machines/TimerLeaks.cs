@@ -3,8 +3,8 @@ using Wetware.Queue.Applications;
 namespace Wetware.Testing.Machines;
 
 /// <summary>
-/// Finds timers that commands have set, and that repeat for ever without an effect, however slowly. The clock doubles its steps, so a
-/// timer that polls for a distant deadline gets there.
+/// Finds timers that commands have set, and that repeat for ever without an effect, however slowly. Each jump of the clock is twice as long
+/// as the previous one, so a timer that only polls for a distant deadline reaches it, and is not reported.
 /// </summary>
 internal static class TimerLeaks
 {

@@ -35,11 +35,13 @@ internal sealed class Transcript(byte[][] queries, List<(LogEntry Entry, Observa
         return null;
     }
 
-    /// <summary>The same for an instance that has loaded the snapshot after an entry.</summary>
+    /// <summary>
+    /// Compares an instance that has loaded the snapshot after an entry: first its state, and then its behaviour on the rest of the log.
+    /// </summary>
     public string? CompareLoaded(MachineCore loaded, int after) =>
         Differ(after, Observation.Of(loaded, steps[after].Seen.Reply, queries)) ?? Compare(loaded, after + 1);
 
-    /// <summary>Two replies. They may differ in bytes that the output does not show.</summary>
+    /// <summary>Describes two differing replies for a report. If their decoded outputs look the same, it shows their bytes.</summary>
     private static string Both(byte[] got, byte[] expected, Func<byte[], string> show) =>
         show(got) == show(expected)
             ? $"the bytes {Replies.Show(got)} instead of {Replies.Show(expected)}"

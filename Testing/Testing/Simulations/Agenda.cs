@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// Virtual time, the scheduled events, and the only source of random numbers. Events at the same time run in the order in which they were
-/// scheduled.
+/// The event queue of a simulation, with its virtual time and its only source of random numbers. Events at the same time run in the order
+/// in which they were scheduled.
 /// </summary>
 internal sealed class Agenda(ulong seed)
 {

@@ -17,7 +17,8 @@ internal sealed class ConfigurationOracle : RuleOracle
     {
         if (entry.IsConfChange && _changes.Add((entry.Index, entry.Term)) && Count(member, member.Applied, entry.Index.Previous) > 0)
         {
-            // A witness or a follower appends first only if the leader stopped in that turn. That is no violation.
+            // A witness (a voter that stores no payloads) or a follower is the first to append only if the leader crashed in the same
+            // iteration of its Raft loop. That is no violation.
             member.Oracle.Require(
                 !MemberState.Of(member.Raft).Leads(entry.Term),
                 $"leader {member.Id} appends a configuration change at {entry.Index} while an earlier one is pending"
@@ -95,7 +96,9 @@ internal sealed class ConfigurationOracle : RuleOracle
         );
     }
 
-    /// <summary>The number of changes in a part of a member's log.</summary>
+    /// <summary>
+    /// The number of configuration changes in a member's log with an index after <c>after</c>, up to and including <c>last</c>.
+    /// </summary>
     private int Count(SimMember member, LogIndex after, LogIndex last) =>
         _changes.Count(change => change.Index > after && change.Index <= last && member.TermAt(change.Index) == change.Term);
 }

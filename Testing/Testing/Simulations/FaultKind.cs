@@ -21,7 +21,7 @@ internal enum FaultKind
     /// <summary>No sync of a node completes for a while.</summary>
     Stall,
 
-    /// <summary>The leader must transfer its leadership.</summary>
+    /// <summary>The leader is told to transfer its leadership.</summary>
     Transfer,
 
     /// <summary>Members change at random.</summary>
@@ -42,10 +42,10 @@ internal enum FaultKind
     /// <summary>Some or all data on a node's disk is lost.</summary>
     Damage,
 
-    /// <summary>A write lands somewhere else.</summary>
+    /// <summary>A write is misdirected: it lands at a wrong position of its file.</summary>
     Misdirect,
 
-    /// <summary>An operator orders a change of the members.</summary>
+    /// <summary>An operator orders a change of the members, as with <c>ww member</c>.</summary>
     Order,
 
     /// <summary>The leader is paused for longer than an election takes.</summary>
@@ -57,7 +57,9 @@ internal enum FaultKind
     /// <summary>A disk is replaced by an older copy of it.</summary>
     OldCopy,
 
-    /// <summary>A follower is lost permanently, at a moment when its leader and a witness can continue without it.</summary>
+    /// <summary>
+    /// A follower is lost permanently, at a moment when its leader and a witness (a voter that stores no payloads) can continue without it.
+    /// </summary>
     FollowerGone,
 
     /// <summary>The leader is asked for a second change of the members before the first can be committed.</summary>

@@ -10,7 +10,8 @@ namespace Wetware.Testing.Simulations;
 internal sealed class Faults(Simulation world)
 {
     /// <summary>
-    /// The most targeted faults between two random ones. Each causes further steps to target, so without a limit they would never end.
+    /// The most targeted faults between two random ones. A targeted fault hits a node right after a step of an election or a change of
+    /// members. It causes further such steps, so without a limit the faults would never end.
     /// </summary>
     private const int TargetedMax = 3;
 
@@ -109,7 +110,7 @@ internal sealed class Faults(Simulation world)
         }
     }
 
-    /// <summary>Causes a fault, if the world allows it now. Some kinds choose their own node.</summary>
+    /// <summary>Causes a fault, if the state of the simulated cluster allows it now. Some kinds choose their own node.</summary>
     public void Strike(FaultKind kind, SimNode node)
     {
         ref var random = ref world.Agenda.Random;
@@ -274,7 +275,10 @@ internal sealed class Faults(Simulation world)
         world.Agenda.After(5_000_000, () => node.Disk.Capacity = long.MaxValue);
     }
 
-    /// <summary>Deletes some or all of the data on a stopped node's disk. Only on so few nodes that the others can continue.</summary>
+    /// <summary>
+    /// Destroys some or all of the data on a node's disk, after crashing the node. It does so only while fewer than half of the nodes would
+    /// be damaged, so that the others can continue.
+    /// </summary>
     private void Damage(SimNode node)
     {
         if (!MayDamage(node) || !node.IsUp)
@@ -314,7 +318,8 @@ internal sealed class Faults(Simulation world)
     }
 
     /// <summary>
-    /// Loses a voter that is not the leader, in a group with a witness. The leader must then continue with only the witness.
+    /// Permanently destroys a voter that is not the leader, in a group with a witness (a voter that stores no payloads). The leader must
+    /// then continue with only the witness.
     /// </summary>
     private void LoseFollower(SimNode node)
     {

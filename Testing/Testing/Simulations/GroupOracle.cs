@@ -7,8 +7,8 @@ namespace Wetware.Testing.Simulations;
 
 /// <summary>
 /// Observes all members of a group, and throws at the first forbidden event: two leaders in a term, logs that match at an index but not
-/// before it, a leader without a committed entry, two commands or two replies at an index, different states after an index, an
-/// acknowledgment or a commit that a crash could undo, or a read that is older than the visible state at its request.
+/// before it, a leader that is missing a committed entry, two different commands or replies at an index, different states after an index,
+/// an acknowledgment or a commit that a crash could undo, or a read that is older than the visible state at its request.
 /// </summary>
 internal sealed class GroupOracle(int group, bool hasMembershipChanges)
 {
@@ -25,7 +25,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     /// <summary>The highest index that any member has applied. A group starts from a snapshot at 1.</summary>
     public ulong Visible { get; private set; } = 1;
 
-    /// <summary>The checks of the protocol's own rules; none if only its results are checked.</summary>
+    /// <summary>The checks of Raft's internal rules; empty if only the results of the protocol are checked.</summary>
     public RuleOracle[] Rules { get; set; } = [];
 
     public long Reads { get; private set; }
@@ -67,7 +67,8 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         }
 
         JointElections += member.Raft.ConfState.IsJoint ? 1 : 0;
-        // Only entries that were committed in earlier terms: a late winner of an old term may lead it without harm.
+        // Require only the entries that were committed in earlier terms. A candidate that wins an old term late may be missing newer
+        // entries without harm.
         var committed = 1UL;
         foreach (var (earlier, visible) in _visibleInTerm)
         {
@@ -123,7 +124,10 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         }
     }
 
-    /// <summary>A member's disk was replaced by an older copy, so the member cannot know its later votes.</summary>
+    /// <summary>
+    /// Forgets a member's recorded votes. Called when its disk is replaced by an older copy, so that the member cannot know its later
+    /// votes.
+    /// </summary>
     public void ForgetVotes(NodeId node)
     {
         foreach (var key in _votes.Keys)
@@ -135,7 +139,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         }
     }
 
-    /// <summary>A leader activated a configuration. Checks that every new voter has a part of the log.</summary>
+    /// <summary>Called when a leader has activated a configuration. Checks that no new voter has an empty log.</summary>
     public void Promoted(ConfState before, ConfState now, SimMember[] all)
     {
         foreach (var voter in now.Voters)
@@ -147,7 +151,10 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         }
     }
 
-    /// <summary>A member appended an entry. Checks log matching. A witness does not receive the content of entries.</summary>
+    /// <summary>
+    /// A member appended an entry. Checks log matching. A witness (a voter that stores no payloads) does not receive the content of
+    /// entries.
+    /// </summary>
     public void Appended(in Entry entry, Term previous, bool isWitness)
     {
         if (isWitness)
@@ -214,7 +221,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         }
     }
 
-    /// <summary>A member has a configuration in force after an index: it follows from the log alone.</summary>
+    /// <summary>Checks that all members have the same configuration in force after an index, because the log alone determines it.</summary>
     public void Configured(NodeId id, LogIndex index, ConfState configuration)
     {
         if (!_configurations.TryAdd(index.Value, configuration))
@@ -228,7 +235,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
 
     /// <summary>
     /// A leader increased its commit index. Checks that a quorum has the entry durably. The increase and changes of members may happen in
-    /// the same turn, so any configuration of that turn may have been used.
+    /// the same iteration of the Raft loop, so any configuration of that iteration may have been used.
     /// </summary>
     public void Committed(SimMember leader, IReadOnlyList<ConfState> configurations, SimMember[] all)
     {
@@ -260,7 +267,9 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         );
     }
 
-    /// <summary>A member restarted. Checks that the data on its disk still exists, or is reported as damaged.</summary>
+    /// <summary>
+    /// Called when a member has restarted. Checks that everything it had stored is still there, or is reported as damaged.
+    /// </summary>
     public void Recovered(SimMember member, GroupLog before, GroupLog now)
     {
         var (id, (term, vote)) = (member.Id, member.LastVote);
@@ -317,7 +326,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     /// <summary>The term of an applied entry; zero if it is unknown.</summary>
     public Term AppliedTermAt(LogIndex index) => new(_applied.GetValueOrDefault(index.Value));
 
-    /// <summary>A read is answered.</summary>
+    /// <summary>Checks an answered read: it must reflect every entry that was visible when the read was requested.</summary>
     public void ReadAnswered(ulong number, LogIndex index, LogIndex applied, ulong visibleWhenAsked)
     {
         Reads++;

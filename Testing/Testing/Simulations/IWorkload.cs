@@ -9,7 +9,10 @@ namespace Wetware.Testing.Simulations;
 /// </summary>
 internal interface IWorkload
 {
-    /// <summary>Whether commands use a session, so that a repeated command takes effect once.</summary>
+    /// <summary>
+    /// Whether commands use a client session, by which the state machine deduplicates retries, so that a repeated command takes effect
+    /// once.
+    /// </summary>
     bool HasSessions { get; }
 
     /// <summary>The number of answered operations.</summary>

@@ -2,7 +2,9 @@ using Wetware.Raft;
 
 namespace Wetware.Testing.Simulations;
 
-/// <summary>Unreasonable changes of members, without the checks of the host.</summary>
+/// <summary>
+/// Proposes arbitrary changes of members directly to the Raft core, bypassing the safety checks that a real node makes first.
+/// </summary>
 internal sealed class MemberFaults(Simulation world)
 {
     /// <summary>Removes the leader and another voter together. If too few would remain, adds all nodes instead.</summary>

@@ -3,7 +3,7 @@ using Wetware.Raft;
 
 namespace Wetware.Testing.Simulations;
 
-/// <summary>The state of a member between two turns.</summary>
+/// <summary>The Raft state of a member between two iterations of its Raft loop.</summary>
 internal readonly record struct MemberState(
     Term Term,
     NodeId Vote,

@@ -6,7 +6,8 @@ namespace Wetware.Testing.Simulations;
 
 /// <summary>
 /// The rules of reads and leases (Ongaro 2014, section 6.4). A read needs an index of the leader's own term, and a quorum that has answered
-/// heartbeats which were sent after the read began. With leases, they may be as old as the voters are bound by them.
+/// heartbeats which were sent after the read began. With lease-based reads, earlier heartbeats suffice, as long as the voters that answered
+/// them must still refuse to vote for another leader.
 /// </summary>
 internal sealed class ReadOracle(Simulation world) : RuleOracle
 {
@@ -20,7 +21,10 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
 
     private long Now => world.Agenda.Now;
 
-    /// <summary>The shortest election timeout: that of the fastest clock, if the first tick comes at once.</summary>
+    /// <summary>
+    /// How long a follower is certain not to vote after a heartbeat: the election timeout on the fastest clock, if its first tick comes at
+    /// once. Zero without lease-based reads.
+    /// </summary>
     private long LeaseMicros =>
         world.Options.ReadMode == ReadMode.LeaseBased
             ? (long)((SimulationOptions.ElectionTicks - 1) * SimulationOptions.TickMicros * (1 - world.Options.ClockDrift)) - 1000
@@ -83,7 +87,7 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
 
         if (before.Role == Role.Leader && now.Role != Role.Leader)
         {
-            // A leader can still answer a read from its lease in the turn in which it steps down.
+            // A leader can still answer a read from its lease in the iteration of the Raft loop in which it steps down.
             Of(before.Term).UsedAt[before.Config] = Now;
         }
 
@@ -164,7 +168,7 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
     {
         public NodeId Leader { get; set; }
 
-        /// <summary>When it first asked another member to campaign. This ends its leases.</summary>
+        /// <summary>When the leader first asked another member to campaign, to transfer its leadership. This ends its leases.</summary>
         public long? TransferredAt { get; set; }
 
         /// <summary>When each round of heartbeats was sent.</summary>

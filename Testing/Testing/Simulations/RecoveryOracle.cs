@@ -6,12 +6,16 @@ using Wetware.Testing.Disks;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// Checks that nodes could keep their promises after a power failure, at far more moments than a run can afford real ones: at steps of the
-/// disk, and when a promise is made. It copies the disk for a <see cref="RecoveryTrial"/>, and has its own random numbers.
+/// Checks that nodes could keep their promises (their votes and acknowledgements) after a power failure. A run can afford only a few real
+/// power failures, so this oracle samples many more moments: at disk operations, and when a promise is made. At each, it copies the disk
+/// for a <see cref="RecoveryTrial"/>. It has its own random numbers.
 /// </summary>
 internal sealed class RecoveryOracle : RuleOracle
 {
-    /// <summary>The n-th moment of a kind is tried with a chance of this number divided by n. So rare kinds are tried as often as others.</summary>
+    /// <summary>
+    /// The n-th moment of a kind is sampled with a chance of this number divided by n. So rare kinds are sampled about as often as frequent
+    /// ones.
+    /// </summary>
     private const double TrialsPerKind = 4;
 
     /// <summary>The lowest chance, so that long runs are still tried.</summary>
@@ -50,8 +54,8 @@ internal sealed class RecoveryOracle : RuleOracle
     }
 
     /// <summary>
-    /// Runs a recovery trial on the node's sampled disk copy, if there is one. Called before the node's next turn, while none of
-    /// its promises relies on a later state of the disk.
+    /// Runs a recovery trial on the node's sampled disk copy, if there is one. Called before the next iteration of the node's Raft loop,
+    /// while none of its promises relies on a later state of the disk.
     /// </summary>
     public void Check(SimNode node)
     {

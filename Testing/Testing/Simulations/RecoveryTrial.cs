@@ -8,8 +8,8 @@ using Wetware.Testing.Disks;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// Cuts the power of a copy of a node's disk, and again during the recovery. All promises of the node must be left. Then it damages one
-/// sector, which must cost nothing that is not reported.
+/// Simulates a power failure on a copy of a node's disk, and further ones during the recovery. The node's promises (its votes and
+/// acknowledged entries) must survive. Then it damages one sector: any data that is lost as a result must be reported as damaged.
 /// </summary>
 internal sealed class RecoveryTrial(SimulatedDisk disk, LogOptions options, SimMember[] members, ulong seed)
 {

@@ -47,7 +47,8 @@ internal sealed class ReplicationOracle(Simulation world) : RuleOracle
 
     public override void Turned(SimMember member, in MemberState before, in MemberState now)
     {
-        // A leader may have stopped in the turn in which it committed. That commit then first shows in its state after the restart.
+        // A leader may have crashed in the same iteration of the Raft loop in which it committed. That commit then first shows in its state
+        // after the restart.
         Note(before.Commit, isLeader: true);
         Note(now.Commit, before.Role == Role.Leader || now.Role == Role.Leader);
         if (now.Commit > _commit)

@@ -4,12 +4,12 @@ using Wetware.Raft;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// The disk of a restarted member may be an older copy. So it takes part in no election until it has heard from a leader or from all voters,
-/// or has waited for two election timeouts.
+/// Checks that a restarted member takes part in no election until it has heard from a leader or from all voters, or has waited for two
+/// election timeouts. The reason is that its disk may have been replaced by an older copy.
 /// </summary>
 internal sealed class RestartOracle : RuleOracle
 {
-    // The members that still wait, and those from which they have heard.
+    // The restarted members that must still wait, each with the members from which it has heard.
     private readonly Dictionary<NodeId, HashSet<NodeId>> _waiting = [];
     private readonly Dictionary<NodeId, RawNode> _lives = [];
 

@@ -17,7 +17,7 @@ internal abstract class RuleOracle
     /// <summary>A member hands an entry to its log.</summary>
     public virtual void Appended(SimMember member, in Entry entry) { }
 
-    /// <summary>A turn of a member's loop has ended. It may have handled several events.</summary>
+    /// <summary>An iteration of a member's Raft loop has ended. It may have handled several events.</summary>
     public virtual void Turned(SimMember member, in MemberState before, in MemberState now) { }
 
     /// <summary>A member has answered a read that began at a virtual time.</summary>

@@ -9,8 +9,9 @@ using Wetware.Raft;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// One client of one group: asks one thing after the other, of the node that it believes to lead, and asks again where that is safe. Some
-/// commands go through another node, which passes them on to the leader, perhaps much later. What the client is told goes to the workload.
+/// One simulated client of one Raft group. It sends one request at a time to the node that it believes to be the leader, and retries where
+/// that is safe. Some commands go through another node, which forwards them to the leader, perhaps much later. The answers are passed to
+/// the workload.
 /// </summary>
 internal sealed class SimClient(Simulation world, int id, int group, IWorkload workload, long pauseMicrosMean)
 {
@@ -33,7 +34,7 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
     /// <summary>Sends the next request after a pause.</summary>
     public void Rest() => world.Agenda.After(world.IsHealing ? Math.Min(pauseMicrosMean, 100_000) : pauseMicrosMean, Next);
 
-    /// <summary>Checks whether the node has answered. Called after each of its turns.</summary>
+    /// <summary>Checks whether the node has answered. Called after each iteration of the node's Raft loop.</summary>
     public void Poll()
     {
         if (_proposal is { IsDone: true } proposal)
@@ -64,7 +65,7 @@ internal sealed class SimClient(Simulation world, int id, int group, IWorkload w
         }
     }
 
-    /// <summary>The node with the request has died.</summary>
+    /// <summary>Called when the node that has the client's request has crashed.</summary>
     public void Lose()
     {
         if (_proposal is not null)

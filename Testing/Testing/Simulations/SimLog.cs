@@ -7,7 +7,7 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Testing.Simulations;
 
-/// <summary>The real log writer. The oracle observes its input.</summary>
+/// <summary>Wraps the real log writer, and shows each appended entry to the oracle, which checks Raft's guarantees.</summary>
 internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
 {
     public SnapshotStore Snapshots => inner.Snapshots;

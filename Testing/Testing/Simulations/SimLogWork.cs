@@ -4,7 +4,9 @@ using Wetware.Host.Consensus.Storage;
 
 namespace Wetware.Testing.Simulations;
 
-/// <summary>The background work of a node's log. It ends after a while, or with the node.</summary>
+/// <summary>
+/// Schedules the background work of a node's log in virtual time. Each job completes after a delay, unless the node crashes first.
+/// </summary>
 internal sealed class SimLogWork(Simulation world, SimNode node) : ILogScheduler
 {
     private readonly int _life = node.Life;

@@ -11,8 +11,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// A node's member of one group, over all restarts: its core and its log (after a crash, the last ones), and a state machine that reports
-/// its input to the oracle.
+/// One node's membership in one Raft group, across all restarts. It holds the Raft core and the log (after a crash, the last ones), and a
+/// state machine that reports its input to the oracle, which checks Raft's guarantees.
 /// </summary>
 internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkload workload, SimulationOptions options) : IReplicatedState
 {
@@ -37,7 +37,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
 
     public LogIndex Applied => Raft.Applied;
 
-    /// <summary>Whether it is a witness whenever it is a member.</summary>
+    /// <summary>Whether the node is a witness (a voter that stores no payloads) whenever it is a member.</summary>
     public bool IsWitness { get; } = id == options.Witness;
 
     /// <summary>The highest index that damage has removed from this member and that is not yet restored.</summary>
@@ -47,8 +47,8 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     public (Term Term, LogIndex Index) EndMax { get; private set; }
 
     /// <summary>
-    /// The promises that the member lost when its disk was rolled back to an older copy; null if there are none, or once a leader
-    /// has reported the loss to it.
+    /// The promises (votes and acknowledged entries) that the member lost when its disk was rolled back to an older copy; null if there are
+    /// none, or once a leader has reported the loss to it.
     /// </summary>
     public Promises? Forgotten { get; set; }
 
@@ -67,7 +67,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>The member's current promises: its durable log and its term.</summary>
     public Promises Promised => new(Stored.DurableIndex, StoredTermAt(Stored.DurableIndex), Raft.HardState.Term);
 
-    /// <summary>How often the member went to sleep.</summary>
+    /// <summary>How often the member became quiescent, as the members of an idle group do.</summary>
     public long Sleeps { get; private set; }
 
     /// <summary>The last vote that the node sent.</summary>
@@ -76,7 +76,9 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>The term in which it last acknowledged entries since its start, and the highest of them.</summary>
     public (Term Term, LogIndex Index) Acknowledged { get; set; }
 
-    /// <summary>The cluster level of its state; null if that is not a queue machine.</summary>
+    /// <summary>
+    /// The cluster level (the version of the replicated behaviour) of its state; null if its state machine is not that of the queues.
+    /// </summary>
     public int? QueueLevel => (_machine as ReplicatedQueues)?.Level;
 
     ulong IReplicatedState.Digest => _machine.Digest;
@@ -140,7 +142,10 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         return _answer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reports the changes of the last turn to the oracle. Returns whether it was a step of an election or a change of members.</summary>
+    /// <summary>
+    /// Reports the changes of the last iteration of the Raft loop to the oracle. Returns whether that was a step of an election or a change
+    /// of members.
+    /// </summary>
     public bool Observe(SimMember[] all)
     {
         var now = MemberState.Of(Raft);
@@ -167,7 +172,8 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
             }
         }
 
-        // While a snapshot is on its way to the disk, its configuration is in force before its state is there.
+        // While a received snapshot is being stored, its configuration is already in force, but its state is not loaded yet. Skip the check
+        // then.
         if ((Applied > before || _seen.Config != Raft.ConfState) && Raft.Core.Log.Unstable.Snapshot is null)
         {
             Oracle.Configured(Id, Applied, Raft.ConfState);
@@ -204,7 +210,9 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         return isStep;
     }
 
-    /// <summary>The configurations of the last turn, which began after an applied index.</summary>
+    /// <summary>
+    /// All configurations that were in force during the last iteration of the Raft loop, which began with the given applied index.
+    /// </summary>
     public List<ConfState> ConfigurationsSince(LogIndex applied)
     {
         var configurations = new List<ConfState> { _seen.Config, Raft.ConfState };

@@ -68,8 +68,8 @@ internal sealed class SimNetwork(Simulation world)
     }
 
     /// <summary>
-    /// Sends a request between nodes. Some take so long that the next one has to wait. For others, the sender knows at once that they
-    /// cannot arrive.
+    /// Sends a batch of Raft messages between nodes. Some sends take so long that the next batch has to wait. For others, the sender learns
+    /// at once that they cannot arrive.
     /// </summary>
     public SendOutcome Carry(SimNode from, MessageBatch batch)
     {
@@ -115,7 +115,8 @@ internal sealed class SimNetwork(Simulation world)
         var (to, sent) = (world.Nodes[message.To.Value - 1], message);
         if (message.Snapshot is { Data.IsEmpty: true, Metadata.Index: var index })
         {
-            // The Raft core sends a witness an empty snapshot, but a node always transfers the stored one. Do the same here.
+            // The Raft core sends a witness (a voter that stores no payloads) an empty snapshot, but a node always transfers the stored
+            // one. Do the same here.
             var stored = world.Members((int)group.Value - 1)[from.Index].Stored.LatestSnapshot;
             sent.Snapshot = stored?.Metadata.Index == index ? stored : null;
         }
@@ -208,7 +209,7 @@ internal sealed class SimNetwork(Simulation world)
     private bool IsLost(NodeId from, NodeId to) =>
         _isCut[from.Value, to.Value] || (!world.IsHealing && world.Agenda.Random.Chance(world.Options.Loss));
 
-    // The entries and their payloads are in envelopes, which are reused.
+    // Copies a batch of messages, because its entries and their payloads are in pooled envelopes that the sender reuses.
     private (GroupId Group, Message Message)[] Copy(MessageBatch batch)
     {
         if (world.Options.UsesWire)

@@ -15,7 +15,7 @@ internal sealed class SimOperator(Simulation world)
     private const long RetryMicros = 300_000;
     private const long PatienceMicros = 10_000_000;
 
-    /// <summary>How long a leader may take to notice a lost host. Before that, it cannot know which orders to refuse.</summary>
+    /// <summary>How long a leader may take to notice a lost host. Until then, it cannot know which changes of members are unsafe.</summary>
     private const long CalmMicros = 8_000_000;
 
     /// <summary>How long a restarted cluster may take until all members have heard of a leader.</summary>
@@ -32,7 +32,7 @@ internal sealed class SimOperator(Simulation world)
     /// <summary>The number of disks that were replaced by older copies.</summary>
     public long RolledBack { get; private set; }
 
-    /// <summary>Until when nothing may fail.</summary>
+    /// <summary>The virtual time until which no fault may be injected.</summary>
     public long CalmUntil { get; private set; }
 
     private long Now => world.Agenda.Now;
@@ -75,7 +75,7 @@ internal sealed class SimOperator(Simulation world)
             && world.Agenda.Random.Chance(0.3)
         )
         {
-            // Pause in a separate event, not in the middle of the node's turn.
+            // Pause in a separate event, not in the middle of an iteration of the node's Raft loop.
             world.Agenda.At(world.Agenda.Now, () => node.Pause(1_000_000 + (long)world.Agenda.Random.Below(4_000_000)));
         }
     }
@@ -127,9 +127,9 @@ internal sealed class SimOperator(Simulation world)
     }
 
     /// <summary>
-    /// Whether rolling the node's disk back to its copy is a fault that a protocol can survive. The leader must know what the node
-    /// has acknowledged. The other voters must have reached the node's term, and have lost nothing themselves. The copy must know
-    /// the members.
+    /// Whether rolling the node's disk back to its copy is a fault that a protocol can survive. The leader must know what the node has
+    /// acknowledged. The other voters must have reached the node's term, and have lost nothing themselves. The copy must contain the
+    /// configuration of members.
     /// </summary>
     private bool CanRollBack(SimNode node)
     {

@@ -6,8 +6,8 @@ using Wetware.Testing.Disks;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// Damages the logs of all nodes in a world with one group, and drives their <see cref="EntryRepair"/> beside the other faults. Whatever
-/// the damage, a log must keep and take only the entries that it had.
+/// Damages the logs of all nodes in a simulation with one Raft group, and drives their <see cref="EntryRepair"/> alongside the other
+/// faults. It checks that, whatever the damage, a log keeps and accepts only entries that it had before.
 /// </summary>
 internal sealed class SimRepair(Simulation world)
 {
@@ -16,7 +16,7 @@ internal sealed class SimRepair(Simulation world)
     /// <summary>The entries of each node before the last damage.</summary>
     private Dictionary<LogIndex, Entry>[]? _before;
 
-    /// <summary>The number of logs that were completed without a leader.</summary>
+    /// <summary>The number of logs that were fully repaired without a leader.</summary>
     public long Completed { get; private set; }
 
     public void DamageAll()
@@ -56,7 +56,7 @@ internal sealed class SimRepair(Simulation world)
             .Except(log.Unknown().Select(static entry => entry.Index))
             .Select(index => log.ReadStored(index)!.Value);
 
-    /// <summary>Whether another log has each lost entry, and shares a later entry with the one that has lost it.</summary>
+    /// <summary>Whether each lost entry can be repaired: another log has it, and shares a later entry with the damaged log.</summary>
     private static bool IsRepairable(GroupLog[] logs)
     {
         var terms = Array.ConvertAll(logs, static log =>

@@ -6,7 +6,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Testing.Simulations;
 
-/// <summary>The transfer of a snapshot between the stores of two nodes. Uses the production code of both ends, in virtual time.</summary>
+/// <summary>
+/// Simulates the transfer of a snapshot between the stores of two nodes. It uses the production code of both ends, in virtual time.
+/// </summary>
 internal sealed class SimTransfer
 {
     private readonly GroupId _group;

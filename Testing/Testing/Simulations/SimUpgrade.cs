@@ -8,15 +8,18 @@ using Wetware.Raft;
 
 namespace Wetware.Testing.Simulations;
 
-/// <summary>Raises the cluster level in the middle of a run: first the format of each log, and then each group of queues.</summary>
+/// <summary>
+/// Raises the cluster level (the version of the replicated behaviour and data format) in the middle of a run. It first upgrades the format
+/// of each log, and then each Raft group's queue state.
+/// </summary>
 internal sealed class SimUpgrade(Simulation world)
 {
-    /// <summary>The number of its commands, which belong to no workload.</summary>
+    /// <summary>The operation number of the upgrade's commands, which belong to no client's workload.</summary>
     public const ulong Number = ulong.MaxValue;
 
     private const long RetryMilliseconds = 1_000;
 
-    /// <summary>The level for which nodes mark their logs.</summary>
+    /// <summary>The level whose format the nodes record in their logs.</summary>
     public int Level { get; private set; } = world.Options.Level;
 
     public static ReadOnlySpan<byte> CommandFor(int level) => GroupCalls.Encode(QueueCommand.RaiseLevel(level)).Span;

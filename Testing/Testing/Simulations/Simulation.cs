@@ -15,7 +15,7 @@ internal sealed class Simulation
     private readonly List<SimClient> _clients = [];
 
     /// <param name="agenda">The time and the random numbers.</param>
-    /// <param name="options">The world.</param>
+    /// <param name="options">The parameters of the simulated cluster and its faults.</param>
     /// <param name="workload">Creates the clients' workload for each group.</param>
     public Simulation(Agenda agenda, SimulationOptions options, Func<IWorkload> workload)
     {
@@ -102,7 +102,7 @@ internal sealed class Simulation
     /// <summary>The number of answered operations.</summary>
     public long Answered => _workloads.Sum(workload => workload.Answered);
 
-    /// <summary>How often members went to sleep.</summary>
+    /// <summary>How often members became quiescent, as those of an idle group do.</summary>
     public long Sleeps => _groups.Sum(group => group.Sum(member => member.Sleeps));
 
     public SimMember[] Members(int group) => _groups[group];
@@ -145,7 +145,7 @@ internal sealed class Simulation
         }
     }
 
-    /// <summary>Where every member stands.</summary>
+    /// <summary>Describes the Raft state of every member, for a failure report.</summary>
     public string Describe() =>
         string.Join(
             '\n',

@@ -4,7 +4,9 @@ using Wetware.Raft;
 
 namespace Wetware.Testing.Simulations;
 
-/// <summary>The parameters of a simulated world. Times are in microseconds of virtual time, and rates are probabilities.</summary>
+/// <summary>
+/// The parameters of a simulated cluster and its faults. Times are in microseconds of virtual time, and rates are probabilities.
+/// </summary>
 internal sealed record SimulationOptions
 {
     /// <summary>The length of a tick for a correct clock.</summary>
@@ -62,20 +64,23 @@ internal sealed record SimulationOptions
 
     public required ulong MessageBytesMax { get; init; }
 
-    /// <summary>The number of idle ticks after which a group goes to sleep; zero for never.</summary>
+    /// <summary>The number of idle ticks after which a group becomes quiescent, and stops its heartbeats; zero for never.</summary>
     public required int QuiesceTicks { get; init; }
 
-    /// <summary>The voter that is always a witness; or none.</summary>
+    /// <summary>The node that is always a witness (a voter that stores no payloads); <c>None</c> for no witness.</summary>
     public required NodeId Witness { get; init; }
 
     /// <summary>Whether messages are encoded and decoded.</summary>
     public required bool UsesWire { get; init; }
 
-    /// <summary>Whether the messages of a turn to another node are sent separately, so that each can be delayed or lost.</summary>
+    /// <summary>
+    /// Whether the messages that one iteration of the Raft loop produces for another node are sent separately, so that each can be delayed
+    /// or lost.
+    /// </summary>
     public required bool SplitsBatches { get; init; }
 
     /// <summary>
-    /// How long arriving messages may wait for a node's loop, which then handles all of them in one turn; zero for no delay.
+    /// How long arriving messages may wait for a node's Raft loop, which then handles all of them in one iteration; zero for no delay.
     /// </summary>
     public required long LoopMicrosMax { get; init; }
 
@@ -83,8 +88,8 @@ internal sealed record SimulationOptions
     public long RestartMicrosMax { get; init; } = 10_000_000;
 
     /// <summary>
-    /// The number of spare disks for hosts that lost theirs. With a new disk, a host is a new member. A leader must notice that the
-    /// former member is silent.
+    /// The number of spare disks for hosts that have lost theirs. With a new disk, a host joins as a new member, and the leader must notice
+    /// that its former member is silent.
     /// </summary>
     public required int Spares { get; init; }
 
@@ -109,13 +114,16 @@ internal sealed record SimulationOptions
     /// <summary>The chance that a fault hits a node right after a step of an election or of a change of members.</summary>
     public double TargetChance { get; init; }
 
-    /// <summary>Whether the end of a leader's process starts an early election. Leases rule that out.</summary>
+    /// <summary>
+    /// Whether followers start an early election when they notice that the leader's process has ended. That is not allowed with lease-based
+    /// reads.
+    /// </summary>
     public bool DetectsCrashes { get; init; }
 
-    /// <summary>The cluster level at the start, which also sets the format of the logs.</summary>
+    /// <summary>The cluster level (the version of the replicated behaviour) at the start, which also sets the format of the logs.</summary>
     public int Level { get; init; } = ClusterLevel.Max;
 
-    /// <summary>When a lower level is raised to the highest. Many runs end earlier.</summary>
+    /// <summary>The time at which a cluster that started at a lower level is raised to the highest. Many runs end earlier.</summary>
     public long UpgradeMicros { get; init; }
 
     /// <summary>Whether an operator manages the members.</summary>

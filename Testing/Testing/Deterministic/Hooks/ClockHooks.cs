@@ -3,7 +3,7 @@ using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>The clocks of a computer, and the timers of its process.</summary>
+/// <summary>Hooks that give each simulated host its own clocks, and run the timers of its process in virtual time.</summary>
 internal static class ClockHooks
 {
     private static TimeSpan Uptime => OsProcess.Current.Computer.Uptime + Kernel.Current.ReadClock();

@@ -7,7 +7,7 @@ using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>Random numbers, keys, signatures and the hash codes of objects come from the seed.</summary>
+/// <summary>Hooks that derive random numbers, keys, signatures and the hash codes of objects from the seed.</summary>
 internal static unsafe class EntropyHooks
 {
     // The header of an object: BIT_SBLK_IS_HASH_OR_SYNCBLKINDEX with BIT_SBLK_IS_HASHCODE, MASK_HASHCODE, and its place before the fields.

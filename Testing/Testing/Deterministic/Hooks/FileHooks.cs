@@ -6,7 +6,7 @@ using static Wetware.Testing.Deterministic.Hooks.SystemCall;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>The functions that take the descriptor of a file.</summary>
+/// <summary>Hooks that redirect the native functions on file descriptors to the simulated disk.</summary>
 internal static unsafe class FileHooks
 {
     // EXT4_SUPER_MAGIC, LOCK_EX, LOCK_UN, F_SETLEASE, DT_DIR and DT_REG.
@@ -38,7 +38,7 @@ internal static unsafe class FileHooks
     public static long PunchHole(int descriptor, int mode, long offset, long length) =>
         With(descriptor, file => file.PunchHole(offset, (mode & PunchesHole) == 0 ? 0 : length));
 
-    /// <summary>Wetware asks for a lease, to learn whether a file is open elsewhere.</summary>
+    /// <summary>Simulates F_SETLEASE, with which Wetware finds out whether a file is open elsewhere.</summary>
     [Hook("libc.fcntl")]
     public static long Control(int descriptor, int command) =>
         Find(descriptor) is OpenFile file
@@ -144,7 +144,9 @@ internal static unsafe class FileHooks
         return Math.Min(0, Write(to, bytes.AsSpan(0, count), 0));
     }
 
-    /// <summary>An entry has a pointer to its name, then its length and its type.</summary>
+    /// <summary>
+    /// Returns the next entry of a folder, in the runtime's layout: a pointer to the name, then the name's length and the entry's type.
+    /// </summary>
     [Hook("ReadDir")]
     public static long ReadFolder(long descriptor, long* entry)
     {

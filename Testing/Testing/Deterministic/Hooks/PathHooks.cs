@@ -6,7 +6,7 @@ using static Wetware.Testing.Deterministic.Hooks.SystemCall;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>The functions that take a path. Real files can be read, but not changed.</summary>
+/// <summary>Hooks that redirect the native functions on paths to the simulated disk. Real files can be read, but not changed.</summary>
 internal static unsafe class PathHooks
 {
     private const string OwnDescriptors = "/proc/self/fd/";
@@ -56,7 +56,9 @@ internal static unsafe class PathHooks
             ? Kernel.Current.Descriptors.Add(new OpenFile(Disk, file.Node, syncsWrites: (flags & DataSync) != 0))
             : Open(name, default, 0);
 
-    /// <summary>Wetware has a fallback for each call that old kernels lack.</summary>
+    /// <summary>
+    /// Reports these calls as not implemented. Wetware has a fallback for each of them, because old kernels do not have them.
+    /// </summary>
     [Hook("libc.syscall", "Link")]
     public static long NotImplemented() => Result(Errno.NotImplemented);
 
@@ -144,7 +146,7 @@ internal static unsafe class PathHooks
         return 0;
     }
 
-    /// <summary>Null for a real file.</summary>
+    /// <summary>The path on the simulated disk; null if the name refers to a real file.</summary>
     private static string? PathOf(byte* name)
     {
         var path = Path.GetFullPath(ReadText(name), FileSystem.MountPoint);

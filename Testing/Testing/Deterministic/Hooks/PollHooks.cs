@@ -5,7 +5,9 @@ using static Wetware.Testing.Deterministic.Hooks.SystemCall;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>The three ways to wait for sockets: <c>poll</c>, Wetware's epoll, and the runtime's engine for async operations.</summary>
+/// <summary>
+/// Hooks for the three ways to wait for sockets: <c>poll</c>, Wetware's epoll, and the runtime's engine for async operations.
+/// </summary>
 internal static unsafe class PollHooks
 {
     // POLLIN and POLLOUT, which epoll shares; EPOLL_CTL_DEL; and the runtime's SocketEvents.Read with Write.

@@ -6,7 +6,10 @@ using static Wetware.Testing.Deterministic.Hooks.SystemCall;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>What a process can learn about itself. The garbage collector is hidden: it reports fixed numbers, and clears no weak reference.</summary>
+/// <summary>
+/// Hooks for what a simulated process can learn about itself. The garbage collector is hidden: it reports fixed numbers, and clears no weak
+/// reference.
+/// </summary>
 internal static unsafe class ProcessHooks
 {
     [Hook("Environment::get_ProcessId()")]
@@ -59,7 +62,7 @@ internal static unsafe class ProcessHooks
         }
     }
 
-    /// <summary>A failed <c>Debug.Assert</c> would end the worker.</summary>
+    /// <summary>Fails the run on a failed <c>Debug.Assert</c>, which would otherwise end the simulator's child process.</summary>
     [Hook("DebugProvider::FailCore(*)")]
     public static long FailAssertion(string stack, string? message)
     {

@@ -7,7 +7,10 @@ using static Wetware.Testing.Deterministic.Hooks.SystemCall;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>Names, addresses, options and connections of sockets. Each socket of a simulated thread is a simulated one.</summary>
+/// <summary>
+/// Hooks for name lookups, and for the addresses, options and connections of sockets. Every socket that a simulated thread creates is
+/// simulated.
+/// </summary>
 internal static unsafe class SocketHooks
 {
     // FD_CLOEXEC, the runtime's EAI_NONAME, and the size of its IPAddress.
@@ -116,7 +119,10 @@ internal static unsafe class SocketHooks
     [Hook("FcntlGetFD")]
     public static long Flags() => CloseOnExec;
 
-    /// <summary>An entry has a name, aliases, addresses and their count. The runtime frees them.</summary>
+    /// <summary>
+    /// Resolves a host name, and fills in the runtime's host entry: a name, aliases, addresses and their count. The runtime frees that
+    /// memory.
+    /// </summary>
     [Hook("GetHostEntryForName")]
     public static long Resolve(byte* text, AddressFamily family, nint* entry)
     {

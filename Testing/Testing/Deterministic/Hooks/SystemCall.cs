@@ -5,7 +5,7 @@ using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>The conventions of native functions.</summary>
+/// <summary>Helps hooks follow the calling conventions of the native functions that they replace.</summary>
 internal static unsafe class SystemCall
 {
     public static IDescriptor? Find(long descriptor) => Kernel.Current.Descriptors[descriptor];

@@ -6,7 +6,9 @@ using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>Gives threads and the items of the thread pool to the scheduler, each with its process.</summary>
+/// <summary>
+/// Hooks that hand new threads and the work items of the thread pool to the scheduler, each assigned to its simulated process.
+/// </summary>
 internal static class ThreadHooks
 {
     private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;

@@ -5,7 +5,7 @@ using static Wetware.Testing.Deterministic.Hooks.SystemCall;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>Sending and receiving, through the runtime and through the C library.</summary>
+/// <summary>Hooks for sending and receiving on sockets, both through the runtime and through the C library.</summary>
 internal static unsafe class TransferHooks
 {
     // MSG_PEEK, which the runtime shares, and MSG_DONTWAIT.

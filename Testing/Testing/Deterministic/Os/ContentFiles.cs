@@ -2,10 +2,12 @@ namespace Wetware.Testing.Deterministic.Os;
 
 /// <summary>The real files that are deployed with a program. Each is copied to a simulated disk when the program first asks for it.</summary>
 /// <param name="Folders">Where they are. The first that has a file wins.</param>
-/// <param name="IsAll">Whether all files are content, or only the settings and the web root.</param>
+/// <param name="IsAll">Whether all files are deployed, or only appsettings*.json and wwwroot.</param>
 internal sealed record ContentFiles(string[] Folders, bool IsAll)
 {
-    /// <summary>A real node may have left it beside the program.</summary>
+    /// <summary>
+    /// The name of a node's default data folder. It is never deployed, although a real node may have left one beside the program.
+    /// </summary>
     public const string DataFolder = "ww-data";
 
     /// <summary>The real file or folder for a path below the mount point; null for none.</summary>

@@ -42,7 +42,7 @@ internal sealed class FileSystem
     /// <summary>The probability that a write or a sync fails.</summary>
     public double ErrorChance { get; set; }
 
-    /// <summary>The usual time of a sync.</summary>
+    /// <summary>The typical latency of a sync.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMilliseconds(1);
 
     public static bool Contains(string path) => path == MountPoint || path.StartsWith(MountPoint + "/", StringComparison.Ordinal);
@@ -129,7 +129,10 @@ internal sealed class FileSystem
     public void SyncFolder(FileNode folder) =>
         Commit(_journal.FindLastIndex(change => change.From?.Folder == folder || change.To?.Folder == folder) + 1);
 
-    /// <summary>The power fails: each unsynced sector is lost or kept, and so is the end of the journal.</summary>
+    /// <summary>
+    /// Simulates a power failure. Each unsynced sector is lost or kept at random, and a random suffix of the unsynced changes of names is
+    /// lost.
+    /// </summary>
     public void Crash(ref Prng random)
     {
         Commit((int)random.Below((ulong)_journal.Count + 1));

@@ -1,8 +1,8 @@
 namespace Wetware.Testing.Deterministic.Os;
 
 /// <summary>
-/// Records the latest holder of each class of lock or lease. A class is a kind and a rough length, so a process that holds a long
-/// lease and keeps taking short ones is known to hold both.
+/// Records the latest holder of each class of lock or lease, so that faults can be aimed at holders. A class is a kind together with a
+/// rough length, so a process that holds a long lease and keeps taking short ones is known to hold both.
 /// </summary>
 internal sealed class Leases
 {

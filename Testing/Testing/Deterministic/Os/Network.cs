@@ -16,10 +16,10 @@ internal sealed class Network(Kernel kernel)
     /// <summary>The directions that drop a packet with more than so many bytes, and send no ICMP message about it.</summary>
     public Dictionary<(Computer From, Computer To), int> PacketBytesMax { get; } = [];
 
-    /// <summary>The ends of connections that are not closed.</summary>
+    /// <summary>The sockets of all TCP connections that are not closed; each connection has one at either end.</summary>
     public List<TcpSocket> Connections { get; } = [];
 
-    /// <summary>The usual time of a packet.</summary>
+    /// <summary>The typical latency of a packet.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMicroseconds(250);
 
     /// <summary>

@@ -11,7 +11,7 @@ internal sealed class OpenFile(FileSystem disk, FileNode node, bool syncsWrites)
 
     public long Position { get; set; }
 
-    /// <summary>The entries of a folder that are still to be listed.</summary>
+    /// <summary>The entries of a folder that have not been returned to the caller yet.</summary>
     public Queue<(string Name, bool IsFolder)> Entries =>
         field ??= new(Node.Names.Select(static one => (one.Key, one.Value.Content is null)));
 
@@ -51,7 +51,10 @@ internal sealed class OpenFile(FileSystem disk, FileNode node, bool syncsWrites)
         return Errno.None;
     }
 
-    /// <summary>Frees the room of a range that ends with the file. Wetware punches no other hole, and only where the file has zeros.</summary>
+    /// <summary>
+    /// Frees the disk space of a range that reaches to the end of the file. Wetware punches no other hole, and only where the file has
+    /// zeros.
+    /// </summary>
     public void PunchHole(long offset, long length)
     {
         if (length > 0 && offset + length >= Node.Content!.Length)

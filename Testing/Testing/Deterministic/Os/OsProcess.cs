@@ -24,7 +24,8 @@ internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
     public bool HasEnded { get; private set; }
 
     /// <summary>
-    /// The number of its threads that were stopped although they could run. They may hold a static lock, which all processes share.
+    /// The number of its threads that were stopped although they could run. Such a thread may hold a lock in a static field, which all
+    /// simulated processes share.
     /// </summary>
     public int Preempted { get; set; }
 
@@ -37,10 +38,10 @@ internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
         set;
     }
 
-    /// <summary>Gets the builder of each generic host that it builds, and then that host.</summary>
+    /// <summary>Called with the builder of each generic host (IHost) that the process builds, and then with the built host.</summary>
     public Action<object?>? OnHosting { get; set; }
 
-    /// <summary>The visibility timeout of its latest consumer.</summary>
+    /// <summary>The visibility timeout (the length of a message lease) of the queue consumer that the process has started last.</summary>
     public TimeSpan? Visibility { get; set; }
 
     public static string Describe(ControlledThread thread) => $"'{thread.Name}' of {(thread.Owner as OsProcess)?.Computer.Name}";

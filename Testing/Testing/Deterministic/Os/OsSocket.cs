@@ -25,7 +25,7 @@ internal abstract class OsSocket(OsProcess process, bool isV6) : IDescriptor
 
     public Dictionary<(SocketOptionLevel Level, SocketOptionName Name), int> Options { get; } = [];
 
-    /// <summary>Lets the runtime retry its pending operations.</summary>
+    /// <summary>Tells the runtime that the socket may be ready, so that it retries its pending async operations.</summary>
     public Action? HandleEvents { get; set; }
 
     public abstract bool CanRead { get; }
@@ -61,10 +61,10 @@ internal abstract class OsSocket(OsProcess process, bool isV6) : IDescriptor
 
     public abstract Errno Connect(Endpoint to);
 
-    /// <summary>Takes as much as fits, without waiting.</summary>
+    /// <summary>Sends as many bytes as fit, without waiting.</summary>
     public abstract Errno Send(ReadOnlySpan<byte> bytes, Endpoint? to, out int count);
 
-    /// <summary>Only while <see cref="CanRead"/> holds.</summary>
+    /// <summary>Receives without waiting. Call it only while <see cref="CanRead"/> is true.</summary>
     public abstract Errno Receive(Span<byte> room, bool peeks, out int count, out Endpoint from);
 
     public abstract Errno Shutdown(SocketShutdown directions);

@@ -1,12 +1,12 @@
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>The latest lines of all hosts, in virtual time.</summary>
+/// <summary>The merged log of a run: the latest lines of all hosts, with their virtual times.</summary>
 internal sealed class RunLog
 {
     private const int LinesMax = 20_000;
     private const int LineCharactersMax = 4_000;
 
-    /// <summary>The lines with which a report starts.</summary>
+    /// <summary>The number of latest lines of the user's own code with which a failure report starts.</summary>
     private const int ApplicationLinesMax = 20;
 
     private readonly Queue<(TimeSpan Time, string Source, string Text)> _lines = [];

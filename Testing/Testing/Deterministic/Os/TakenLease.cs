@@ -1,8 +1,8 @@
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>Something that a process holds until it has been silent for a time.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Length">The silence after which it expires.</param>
+/// <summary>A lock, a leased message or an expiring key that a process holds, and loses if it does not renew it in time.</summary>
+/// <param name="Kind">Whether it is a lock, a message or a key.</param>
+/// <param name="Length">The time without a renewal after which it expires.</param>
 /// <param name="Holder">The process that has taken it.</param>
 internal sealed record TakenLease(LeaseKind Kind, TimeSpan Length, OsProcess Holder)
 {

@@ -8,7 +8,7 @@ namespace Wetware.Testing.Deterministic.Os;
 /// </summary>
 internal sealed class TcpSocket(OsProcess process, bool isV6) : OsSocket(process, isV6)
 {
-    /// <summary>The bytes that the peer may have left unread.</summary>
+    /// <summary>The most bytes that the peer may have left unread before sending blocks.</summary>
     private const int WindowBytes = 256 << 10;
 
     // Linux: tcp_syn_retries, tcp_retries2, TCP_RTO_MIN and TCP_RTO_MAX.

@@ -6,8 +6,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>
-/// Microsoft's coverage collector adds a class to each assembly, whose static constructor opens a real file. That would be an escape, so it runs
-/// before the first simulation.
+/// Microsoft's coverage collector adds a class to each assembly, whose static constructor opens a real file. Inside a run, that would be
+/// reported as leaving the simulation, so this class runs those constructors before the first run.
 /// </summary>
 internal static class CoverageCounters
 {

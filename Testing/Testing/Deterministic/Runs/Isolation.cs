@@ -9,7 +9,9 @@ using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Testing.Deterministic.Runs;
 
-/// <summary>Prepares the worker, whose process belongs to the simulator, before the first run.</summary>
+/// <summary>
+/// Prepares the worker (the child process that runs the simulations) before its first run, by isolating it from the real host.
+/// </summary>
 internal static class Isolation
 {
     public static void Apply()
@@ -32,7 +34,9 @@ internal static class Isolation
         StopFinalizers();
     }
 
-    /// <summary>A broken invariant is a bug even if the node survives it.</summary>
+    /// <summary>
+    /// Fails the run when an InvariantException is thrown, because a broken invariant is a bug even if the node survives it.
+    /// </summary>
     private static void ReportInvariant(Exception thrown)
     {
         if (thrown is InvariantException && ControlledThread.Current is { } thread)
@@ -73,7 +77,7 @@ internal static class Isolation
         }
     }
 
-    /// <summary>Tells each process of the generic hosts that it builds.</summary>
+    /// <summary>Notifies each simulated process of the generic hosts (IHost) that it builds.</summary>
     private sealed class HostingEvents : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
     {
         private static Action<object?>? Handler => (ControlledThread.Current?.Owner as OsProcess)?.OnHosting;

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>
-/// Keeps the calling thread and those that it starts on its current processor. They run one at a time anyway, and a switch to another
-/// processor costs more than most steps. Where the system refuses, runs are only slower.
+/// Pins the calling thread, and those that it starts, to its current processor. Simulated threads run one at a time anyway, and waking one
+/// on another processor costs more than most simulation steps. If the system refuses, runs are only slower.
 /// </summary>
 internal sealed partial class OneProcessor : IDisposable
 {

@@ -4,7 +4,10 @@ using System.Runtime.Loader;
 
 namespace Wetware.Testing.Deterministic.Runs;
 
-/// <summary>Finds the native libraries and the translations of packages. The worker's own folder has only the assemblies.</summary>
+/// <summary>
+/// Finds the native libraries and the translations of packages. The simulator's child process needs this, because its own folder has only
+/// the managed assemblies.
+/// </summary>
 internal sealed class PackageAssets
 {
     public PackageAssets()
@@ -13,7 +16,7 @@ internal sealed class PackageAssets
         AssemblyLoadContext.Default.Resolving += LoadTranslation;
     }
 
-    /// <summary>Where the parent would look.</summary>
+    /// <summary>The folders in which the parent process, which runs the test, would look for them.</summary>
     public string[] Folders { get; set; } = [];
 
     private nint LoadNative(string name) =>

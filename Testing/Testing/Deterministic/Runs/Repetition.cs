@@ -1,6 +1,6 @@
 namespace Wetware.Testing.Deterministic.Runs;
 
-/// <summary>What fresh processes have made of a failed run.</summary>
+/// <summary>Whether a failed run could be repeated in a fresh process.</summary>
 internal enum Repetition
 {
     NotTried,

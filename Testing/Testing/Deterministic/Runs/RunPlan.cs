@@ -4,8 +4,11 @@ using System.Text.RegularExpressions;
 namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>Everything that decides a run of a scenario.</summary>
-/// <param name="Seed">Decides the generated items.</param>
-/// <param name="Variant">Decides everything else, with the seed. Removing an item changes the schedule, so shrinking tries several.</param>
+/// <param name="Seed">Decides the generated items, which are the calls and the faults.</param>
+/// <param name="Variant">
+/// Together with the seed, decides everything else, such as the thread schedule. Removing an item changes the schedule, so shrinking tries
+/// several variants.
+/// </param>
 /// <param name="Kept">The ids of the generated items that the run uses; null for all.</param>
 internal sealed partial record RunPlan(ulong Seed, int Variant = 0, string[]? Kept = null)
 {

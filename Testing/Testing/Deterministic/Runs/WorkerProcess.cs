@@ -4,7 +4,7 @@ using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Runs;
 
-/// <summary>The parent's side of a <see cref="Worker"/>.</summary>
+/// <summary>Starts a <see cref="Worker"/>, the child process that runs simulations, and exchanges requests and results with it.</summary>
 internal sealed class WorkerProcess : IDisposable
 {
     private const int ErrorLinesMax = 60;
@@ -23,7 +23,7 @@ internal sealed class WorkerProcess : IDisposable
         };
         var variables = start.Environment;
 
-        // A run must not depend on the computer.
+        // A run must not depend on the real host's processors, culture, time zone or certificates.
         variables["DOTNET_PROCESSOR_COUNT"] = "1";
         variables["DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"] = "1";
         variables["DOTNET_SYSTEM_GLOBALIZATION_PREDEFINED_CULTURES_ONLY"] = "0";
@@ -79,7 +79,7 @@ internal sealed class WorkerProcess : IDisposable
         _process.Kill();
         _process.WaitForExit(TimeSpan.FromMinutes(1));
 
-        // A killed runtime leaves the files at which debuggers and profilers find it.
+        // A killed runtime leaves behind the temporary files through which debuggers and profilers find it, so delete them.
         foreach (var kind in (string[])["clr-debug-pipe", "dotnet-diagnostic"])
         {
             Array.ForEach(Directory.GetFiles(Path.GetTempPath(), $"{kind}-{_process.Id}-*"), File.Delete);

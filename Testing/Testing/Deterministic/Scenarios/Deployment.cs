@@ -7,7 +7,10 @@ using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Testing.Deterministic.Scenarios;
 
-/// <summary>An orchestrator for the nodes of a simulated cluster. It follows the manual, and looks only at readiness.</summary>
+/// <summary>
+/// Acts as an orchestrator, such as Kubernetes, for the nodes of a simulated cluster. It follows the procedures of the operations manual,
+/// and judges nodes only by their readiness.
+/// </summary>
 internal sealed class Deployment(SimulatedCluster cluster)
 {
     private const int NodesMax = 64;

@@ -13,8 +13,8 @@ using Wetware.Testing.Deterministic.Os;
 namespace Wetware.Testing.Deterministic.Scenarios;
 
 /// <summary>
-/// Runs the <c>Main</c> of an application as it ships. It meets the application's host through the events that the generic host writes for
-/// that purpose, as <c>WebApplicationFactory</c> does.
+/// Runs the <c>Main</c> of an application as it ships. It gets hold of the application's IHost through the diagnostic events that the
+/// generic host writes for that purpose, as <c>WebApplicationFactory</c> does.
 /// </summary>
 internal sealed class EntryPoint
 {

@@ -3,12 +3,14 @@ using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Testing.Deterministic.Scenarios;
 
-/// <summary>Notes the exceptions that a web application turns into status 500, and that no scenario sees.</summary>
+/// <summary>
+/// Records the unhandled exceptions that a web application turns into status 500, because the scenario would otherwise never see them.
+/// </summary>
 internal sealed class FailedRequests(RuntimeState runtime, string host) : IObserver<KeyValuePair<string, object?>>
 {
     private const string EventName = "Microsoft.AspNetCore.Hosting.UnhandledException";
 
-    /// <summary>The subscription ends with the listener.</summary>
+    /// <summary>Subscribes to the exceptions of a web application. The subscription ends when the listener is disposed.</summary>
     public void Watch(DiagnosticListener? listener) => listener?.Subscribe(this, static name => name == EventName);
 
     public void OnNext(KeyValuePair<string, object?> value)

@@ -5,7 +5,10 @@ namespace Wetware.Testing.Deterministic.Scenarios;
 /// <summary>Chooses the host that a fault hits.</summary>
 internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployment, Kernel kernel)
 {
-    /// <summary>How long a fault waits for a host to take a lock or a message. Then it hits the one that took the last.</summary>
+    /// <summary>
+    /// How long a fault that is aimed at a lease holder waits for a host to take a lock or a message. After that, it hits the previous
+    /// holder.
+    /// </summary>
     private static readonly TimeSpan s_leaseWait = TimeSpan.FromSeconds(5);
 
     /// <summary>The nodes that faults may hit, also those that are down.</summary>
@@ -15,7 +18,7 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
     public List<SimulatedHost> Others =>
         [.. cluster.Hosts.Skip(1).Where(static host => host is { IsNode: false, IsSpared: false, IsRunning: true })];
 
-    /// <summary>Null if all hosts are spared.</summary>
+    /// <summary>Chooses the host for a fault; null if all hosts are exempt from faults.</summary>
     public SimulatedHost? Choose(PlannedStep step)
     {
         var others = Others;
@@ -25,7 +28,8 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
     }
 
     /// <summary>
-    /// Picks one of the classes of lease that the run uses, preferring those that are short enough; null if there is none.
+    /// Picks one of the classes of lease (a kind and a rough length) that the run uses, preferring those that are short enough; null if
+    /// there is none.
     /// </summary>
     public TakenLease? ChooseLease(PlannedStep step, Predicate<TimeSpan> isShortEnough)
     {
@@ -34,7 +38,10 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
         return choices.Count == 0 ? null : choices[step.AtMilliseconds / 2 % choices.Count];
     }
 
-    /// <summary>Waits until a host takes a lease like the example and has begun its work, and returns the host to hit.</summary>
+    /// <summary>
+    /// Waits until a host takes a lease of the same class as the example, and then a random time for its work to begin. Returns the host to
+    /// hit.
+    /// </summary>
     public async Task<SimulatedHost?> CatchHolderAsync(PlannedStep step, TakenLease example)
     {
         var leases = kernel.Runtime.Leases;

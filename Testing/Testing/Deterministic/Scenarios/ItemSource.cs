@@ -6,7 +6,10 @@ using Wetware.Linearizability;
 
 namespace Wetware.Testing.Deterministic.Scenarios;
 
-/// <summary>Generates lists with FsCheck. Values cannot cross to the parent process, so it shrinks them by their ids.</summary>
+/// <summary>
+/// Generates lists of calls or faults with FsCheck. The values cannot be sent to the parent process, which does the shrinking, so it refers
+/// to them by ids.
+/// </summary>
 /// <param name="seed">Decides the lists.</param>
 /// <param name="kept">The items to use; null for all.</param>
 internal sealed class ItemSource(ulong seed, string[]? kept)

@@ -3,8 +3,8 @@ using FsCheck.Fluent;
 
 namespace Wetware.Testing.Deterministic.Scenarios;
 
-/// <summary>A generated fault, or step of the operator.</summary>
-/// <param name="AtMilliseconds">Its start, since that of all faults.</param>
+/// <summary>A generated fault, or a generated action of the operator, such as a rolling restart.</summary>
+/// <param name="AtMilliseconds">Its start, in milliseconds since the injection of faults began.</param>
 /// <param name="Name">A <see cref="SimulatedFaults"/>, or the name of a scenario's own step.</param>
 /// <param name="Kind">None for a scenario's own step.</param>
 /// <param name="Target">Picks the node; 0 is the leader.</param>
@@ -15,12 +15,14 @@ internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFau
     private const int ShortMilliseconds = 600;
     private const SimulatedFaults Cuts = SimulatedFaults.Partition | SimulatedFaults.OneWayPartition;
 
-    /// <summary>Whether it hits a host that is no node, if one runs.</summary>
+    /// <summary>Whether it hits a host that runs no node, such as a client, if there is one.</summary>
     public bool HitsOther { get; init; }
 
     public bool IsFault => (Kind & SimulatedFaults.Infrastructure) != 0;
 
-    /// <summary>Whether the fault is short or harmless enough that a node can hand over its votes during it.</summary>
+    /// <summary>
+    /// Whether the fault is short or harmless enough that a stopping node can still transfer its Raft votes to other nodes during it.
+    /// </summary>
     public bool IsMild =>
         Kind == SimulatedFaults.ConnectionReset
         || (Milliseconds < 2_000 && (Kind & (Cuts | SimulatedFaults.Pause | SimulatedFaults.Delay | SimulatedFaults.SlowDisk)) != 0);
@@ -29,7 +31,7 @@ internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFau
     public bool MayOutlastLease =>
         (Kind == SimulatedFaults.Pause && Detail % 4 > 0) || (Kind == SimulatedFaults.Partition && Detail % 4 == 0);
 
-    /// <summary>For a step that scales.</summary>
+    /// <summary>The number of nodes to which the cluster is scaled, if the step is one that scales.</summary>
     public int Nodes => 1 + (Detail % 5);
 
     /// <summary>

@@ -33,7 +33,7 @@ internal static class RuntimeSwitches
             .ToDictionary(static one => one.Key, static one => one.Value?.ToString() ?? "");
     }
 
-    /// <summary>Only in the simulator's own process.</summary>
+    /// <summary>Sets the switches for the whole process. Call it only in the simulator's child process.</summary>
     public static void Apply(Dictionary<string, string> switches)
     {
         foreach (var (name, value) in switches)
