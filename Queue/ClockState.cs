@@ -13,7 +13,7 @@ namespace Wetware.Queue;
 internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong GapEnd = 0, ulong GapRevision = 0, ulong GraceEnd = 0)
 {
     /// <summary>
-    /// The shortest time without commands that counts as a gap. A running group with deadlines has a command much more often.
+    /// The shortest time without commands that counts as a gap. A running Raft group with deadlines has a command much more often.
     /// </summary>
     public const ulong GapMin = 6 * 60 * 60 * 1000;
 
@@ -25,7 +25,9 @@ internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong Ga
     /// <summary>Converts a time of the replicated clock to a date. Zero means "none", and stays zero.</summary>
     public ulong DateOf(ulong time) => time > Offset ? time - Offset : Math.Min(time, 1);
 
-    /// <summary>Whether a key with a revision and an expiry would have expired at a time, if the gap counted.</summary>
+    /// <summary>
+    /// Whether a key with this revision and expiry would have expired at this time, had the gap not postponed its expiry.
+    /// </summary>
     public bool IsOverdue(ulong revision, ulong expires, ulong time) =>
         Gap > 0 && revision <= GapRevision && expires > 0 && expires <= time + Gap;
 

@@ -8,9 +8,11 @@ namespace Wetware.Queue;
 /// <param name="Bytes">The encoded command. The machine reads it in place, and does not keep it.</param>
 internal readonly record struct CommittedCommand(LogIndex Index, ulong Time, ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>Whether anyone on this node reads the reply. Otherwise, that of a lease can lack its payloads.</summary>
+    /// <summary>Whether anyone on this node reads the reply. If nobody does, the reply to a lease command may omit the payloads.</summary>
     public bool IsAwaited { get; init; } = true;
 
-    /// <summary>Where the log has a durable copy of the bytes, if files of payloads can refer to that.</summary>
+    /// <summary>
+    /// Where the write-ahead log has a durable copy of the bytes. Set if payload files can refer to that copy instead of storing their own.
+    /// </summary>
     public LogPosition Position { get; init; }
 }

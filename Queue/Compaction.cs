@@ -4,7 +4,10 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 
-/// <summary>Empties chunks that have few payloads left, so that memory and disk follow the live bytes.</summary>
+/// <summary>
+/// Empties chunks (the units in which payloads are stored) that have few live payloads left, so that the use of memory and disk stays
+/// proportional to the live bytes.
+/// </summary>
 internal static class Compaction
 {
     /// <summary>Moves the payloads of one chunk to the newest one, if much room is unused. Takes about a millisecond.</summary>

@@ -2,7 +2,10 @@ using System.ComponentModel;
 
 namespace Wetware.Queue;
 
-/// <summary>A message, a value or a block of a packed queue that one replica cannot read. All replicas name it alike.</summary>
+/// <summary>
+/// A message, a value or a block of a packed queue (many small messages stored together) that one replica cannot read. These fields
+/// identify it on every replica.
+/// </summary>
 /// <param name="Queue">The number of its queue, negative for a block; 0 for a value.</param>
 /// <param name="Offset">The offset of the message, the number of the block, or the revision of the value.</param>
 /// <param name="Key">The key of a value; otherwise empty.</param>

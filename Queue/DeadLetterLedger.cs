@@ -3,8 +3,8 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Adds and removes the dead-letter records of all queues, and keeps their totals. Invariant: the totals are those of all records, and each
-/// record belongs to a live message.
+/// Adds and removes the dead-letter records of all queues, and keeps their totals. A dead letter is a message that has used up its
+/// attempts, and its record says where and why. Invariant: the totals are those of all records, and each record belongs to a live message.
 /// </summary>
 internal sealed class DeadLetterLedger
 {
@@ -18,7 +18,7 @@ internal sealed class DeadLetterLedger
     /// <summary>About how many bytes of memory the records take. Replicated, because it decides whether there is room.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>A part of the digest; 0 without records.</summary>
+    /// <summary>The records' contribution to the digest (the hash of the replicated state); 0 without records.</summary>
     public ulong HashSum { get; private set; }
 
     public bool IsFull => Bytes >= Limits.DeadLetterBytesMax;

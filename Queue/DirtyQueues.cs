@@ -4,7 +4,8 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// The queues that the current command has changed. Only those are hashed and measured at its end, so the sums over all queues cost nothing
-/// for idle ones. Invariant: each sum is that of the values that the queues had at the last <see cref="Seal"/>.
+/// for idle ones. Invariant: each sum is that of the values that the queues had at the last <see cref="Seal"/>, which runs at the end of
+/// each command.
 /// </summary>
 internal sealed class DirtyQueues
 {

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Writes and reads the files with a machine's payloads. A file is written once, and snapshots can refer to it. All methods are called on
-/// the machine's thread.
+/// Writes and reads the files with a queue state machine's payloads. A file is written once, and snapshots can refer to it. All methods are
+/// called on the machine's thread.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPayloadFiles : IDisposable
@@ -24,7 +24,7 @@ public interface IPayloadFiles : IDisposable
     /// <param name="logged">The ranges in their order. They are borrowed like the content.</param>
     internal void Write(long write, ReadOnlyMemory<byte> bytes, List<LogExtent> logged) => Write(write, bytes);
 
-    /// <summary>Returns a write that has ended.</summary>
+    /// <summary>Returns a write that has completed or failed.</summary>
     /// <param name="write">Its number.</param>
     /// <param name="file">Its file, which the caller disposes of; null if it failed.</param>
     /// <returns>False if no other write has ended.</returns>

@@ -4,12 +4,15 @@ using Wetware.Queue.Snapshots;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The internal limits of the queue machine. They are constants because all replicas must agree on them. <see cref="QueueLimits"/> has the
-/// limits for clients.
+/// The internal limits of the queue state machine. They are constants because all replicas must agree on them. <see cref="QueueLimits"/>
+/// has the limits for clients.
 /// </summary>
 internal static class Limits
 {
-    /// <summary>Bytes of a chunk of the arena, and of its largest block: the largest reply fits one block.</summary>
+    /// <summary>
+    /// Bytes of a chunk of the arena (the allocator for stored replies and the change log of keys), and of its largest block: the largest
+    /// reply fits one block.
+    /// </summary>
     internal const int ArenaChunkBytes = 1 << 20;
 
     /// <summary>Bytes of the arena's smallest block: a cache line. Smaller payloads take a whole block.</summary>
@@ -25,28 +28,31 @@ internal static class Limits
     internal const int PayloadChunksMax = 1 << 22;
 
     /// <summary>
-    /// Compaction starts when freed records exceed half of the live bytes by so many chunks. A FIFO queue always leaves a few chunks partly
-    /// used.
+    /// Compaction starts when freed records exceed half of the live bytes by this many chunks. A FIFO queue always leaves a few chunks
+    /// partly used.
     /// </summary>
     internal const int SparseChunks = 16;
 
     /// <summary>
-    /// Up to so many payload bytes, a snapshot copies the payloads and a load verifies them. Above it, a snapshot refers to their files. A
-    /// growing backlog passes this size well before its first snapshot.
+    /// Up to this many payload bytes, a snapshot copies the payloads and a load verifies them. Above it, a snapshot refers to their files.
+    /// A growing backlog passes this size well before its first snapshot.
     /// </summary>
     internal const long PayloadBytesCopied = 32 << 20;
 
-    /// <summary>Bytes of a part of a snapshot's index: nearly twice as much as its messages take if each has all fields.</summary>
+    /// <summary>
+    /// The maximum size of one part of a snapshot's message index: nearly twice what its messages take if each has all fields.
+    /// </summary>
     internal const int IndexPartBytesMax = 8 << 20;
 
     /// <summary>
-    /// The maximum number of chunks that are being written ahead of their eviction: few enough that the machine does not wait.
+    /// The maximum number of chunks that are being written ahead of their eviction: few enough that the state machine does not wait for the
+    /// disk.
     /// </summary>
     internal const int EarlyWritesMax = 8;
 
     /// <summary>
     /// The maximum number of slots for messages and blocks. It exceeds the clients' limit on messages, so that a full machine can still
-    /// unpack and lease from packed queues.
+    /// unpack and lease from packed queues, which store many small messages together in blocks.
     /// </summary>
     internal const int SlotsMax = QueueLimits.MessagesMax + (1 << 20);
 
@@ -59,22 +65,27 @@ internal static class Limits
     /// <summary>Bytes of gaps in message pages that are tolerated, because a busy queue soon empties those pages anyway.</summary>
     internal const int LoosePageBytes = 1 << 20;
 
-    /// <summary>Pages whose gaps one command closes, so that it copies less than a quarter of a megabyte.</summary>
+    /// <summary>
+    /// The maximum number of message pages that one command compacts, so that it copies less than a quarter of a megabyte.
+    /// </summary>
     internal const int SweptPagesMax = 16;
 
     /// <summary>Bytes of memory that a dedupe key takes in a large set: its tag, and a share of filter, newest keys and blocks.</summary>
     internal const int DedupeKeyBytes = 5;
 
-    /// <summary>Dedupe keys for which a queue of clients caches its answers, because a command asks twice for each.</summary>
+    /// <summary>The number of recent dedupe lookups that a client's queue caches, because a command looks up each key twice.</summary>
     internal const int RecentDedupeKeysMax = 1 << 10;
 
-    /// <summary>Bytes of a leaf of keys: few enough to read it for one key.</summary>
+    /// <summary>The size of a leaf of the key tree in bytes: small enough to read the whole leaf for one key.</summary>
     internal const int LeafBytes = 8 << 10;
 
     /// <summary>Bytes of memory that a leaf takes while it is on disk, with its places in the trees but without its first key.</summary>
     internal const int LeafOverheadBytes = 240;
 
-    /// <summary>Deltas of a leaf, each of which a read must apply. After that, the leaf is written again.</summary>
+    /// <summary>
+    /// The maximum number of deltas (changes kept in memory) of a leaf, each of which a read must apply. Beyond it, the leaf is written
+    /// again.
+    /// </summary>
     internal const int LeafDeltasMax = 16;
 
     /// <summary>Bytes of a cell for deltas: about two short keys, because many leaves have no more.</summary>
@@ -83,18 +94,24 @@ internal static class Limits
     /// <summary>The ratio of leaf reads to leaf changes above which memory is better spent on caching leaves than on deltas.</summary>
     internal const int ReadsPerDeltaMax = 16;
 
-    /// <summary>Leaves that a flush looks at to find one with deltas, so that the search takes no longer than the write.</summary>
+    /// <summary>
+    /// The maximum number of leaves that a flush examines to find one with deltas, so that the search takes no longer than the write.
+    /// </summary>
     internal const int SweptLeavesMax = 1024;
 
-    /// <summary>Leaves that a command flushes while the write buffer drains, so that it takes about half a millisecond.</summary>
+    /// <summary>
+    /// The maximum number of leaves that a command flushes while the write buffer drains, so that it takes about half a millisecond.
+    /// </summary>
     internal const int DrainedLeavesMax = 16;
 
-    /// <summary>Keys that a command expires in the order of their times. That needs no memory, but can read a leaf for each.</summary>
+    /// <summary>
+    /// The maximum number of keys that a command expires in the order of their times. That needs no memory, but can read a leaf for each.
+    /// </summary>
     internal const int OrderedExpiriesMax = 64;
 
     /// <summary>
     /// The maximum number of due items of each kind (timers, expiries, removals) that one command processes, which takes a few
-    /// milliseconds. The others stay overdue.
+    /// milliseconds. The others stay overdue, and later commands process them.
     /// </summary>
     internal const int StepItemsMax = 1024;
 
@@ -110,10 +127,14 @@ internal static class Limits
     /// </summary>
     internal const int TreeItemCost = 4;
 
-    /// <summary>A moved dead letter counts as one more item for each so many bytes, so that one command copies about a megabyte.</summary>
+    /// <summary>
+    /// A moved dead letter counts as one more item per this many bytes, so that one command copies about a megabyte.
+    /// </summary>
     internal const int StepItemBytes = 1024;
 
-    /// <summary>Buckets of forgotten dedupe keys that a command frees. They have more keys than a command can add.</summary>
+    /// <summary>
+    /// The number of buckets of expired dedupe keys that a command frees. Together they hold more keys than a command can add.
+    /// </summary>
     internal const int FreedBucketsMax = 32;
 
     /// <summary>Bytes of memory that a page of messages takes while it is on disk, with the references to it.</summary>
@@ -134,7 +155,10 @@ internal static class Limits
     /// </summary>
     internal const int IndexCachePart = 16;
 
-    /// <summary>Bytes at which the tail of a short packed list becomes a block. Each lane can have so much in memory.</summary>
+    /// <summary>
+    /// The size at which the in-memory tail of a short packed list becomes a block. Each lane (a sub-queue with its own rate limit) can
+    /// keep this much in memory.
+    /// </summary>
     internal const int BlockBytesMin = 1 << 10;
 
     /// <summary>Bytes by which each block of a list makes the next one larger: about the memory that a block takes.</summary>
@@ -149,7 +173,7 @@ internal static class Limits
     /// </summary>
     internal const int ScannedBlockBytesMax = 48 << 10;
 
-    /// <summary>Keys of a block: half a page of a disk. A bucket has fewer than this in memory.</summary>
+    /// <summary>The number of dedupe keys in a block: half a disk page. A hash bucket has fewer than this in memory.</summary>
     internal const int BlockKeys = 128;
 
     /// <summary>
@@ -163,7 +187,7 @@ internal static class Limits
     /// <summary>Bytes of memory that a lane takes, with a usual label and its places in the tables.</summary>
     internal const int LaneBytes = 448;
 
-    /// <summary>Bytes of the filter of a bucket: 8 bits for a key on average, so that few new keys pass.</summary>
+    /// <summary>The size of a bucket's Bloom filter in bytes: 8 bits for a key on average, so that false positives are rare.</summary>
     internal const int FilterBytes = BucketKeys;
 
     /// <summary>Bytes of a cell for tags and keys. A search follows few links, and a bucket leaves little unused.</summary>
@@ -172,7 +196,9 @@ internal static class Limits
     /// <summary>Bytes of a cell for the tails of lists: about one URL, because many hosts have no more.</summary>
     internal const int TailCellBytes = 256;
 
-    /// <summary>Keys for which a packed queue caches its answers, in 17 bytes each. A new one replaces another.</summary>
+    /// <summary>
+    /// The number of recent dedupe lookups that a packed queue caches, in 17 bytes each. A new one replaces an older one.
+    /// </summary>
     internal const int RecentKeysMax = 1 << 20;
 
     /// <summary>Chunks that stay in memory for blocks, which are read one by one. Older ones are left to the system's cache.</summary>
@@ -187,16 +213,23 @@ internal static class Limits
     /// </summary>
     internal const long DeadLetterBytesMax = 256L << 20;
 
-    /// <summary>Bytes of payloads in a step of a split, so that it delays others only a little. One message can be larger.</summary>
+    /// <summary>
+    /// The maximum payload bytes in one step of a split (a move of queues to another Raft group), so that the step delays other commands
+    /// only a little. A single message can be larger.
+    /// </summary>
     internal const int TransferBytesMax = 1 << 20;
 
-    /// <summary>Messages in a step of a split, so that their fields fit in a command beside the largest payload.</summary>
+    /// <summary>
+    /// The maximum number of messages in a step of a split, so that their fields fit in a command beside the largest payload.
+    /// </summary>
     internal const int TransferCountMax = 15_000;
 
     /// <summary>Dedupe keys of each set after which a step of a split ends, so that it takes a few milliseconds.</summary>
     internal const int TransferKeysMax = 16 << 10;
 
-    /// <summary>Milliseconds that a lease lasts at least after a split, because its holder could not extend it meanwhile.</summary>
+    /// <summary>
+    /// The minimum time that remains of a lease after a split, in milliseconds, because its holder could not extend it meanwhile.
+    /// </summary>
     internal const ulong TransferGraceMilliseconds = 5_000;
 
     /// <summary>

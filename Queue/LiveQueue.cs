@@ -20,7 +20,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Only <see cref="QueueState.SetOptions"/> changes them.</summary>
     public QueueOptions Options = options;
 
-    /// <summary>Who created it; 0 for the cluster itself.</summary>
+    /// <summary>The account that created the queue; 0 for the cluster itself.</summary>
     public readonly uint Account = account;
     public readonly OffsetIndex Index = new(messages, number);
 
@@ -29,13 +29,19 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public MessageGroups Groups = new(messages);
 
-    /// <summary>The queue's timers. While it is in service, only the <see cref="TimerSchedule"/> changes them.</summary>
+    /// <summary>
+    /// The queue's timers. While the queue is in service (not being moved to another Raft group), only the <see cref="TimerSchedule"/>
+    /// changes them.
+    /// </summary>
     public readonly TimerHeap Timers = new(messages);
 
     /// <summary>The queue's position in the <see cref="TimerSchedule"/>; negative if it is not there. Not replicated.</summary>
     public int TimerPlace = -1;
 
-    /// <summary>The partly built ready list, groups and timers, while a split opens the queue in several steps; otherwise null.</summary>
+    /// <summary>
+    /// The partly built ready list, groups and timers, while a queue that a split has moved to this Raft group is opened in several steps;
+    /// otherwise null.
+    /// </summary>
     public QueueIndexBuilder? Opening;
 
     public readonly DedupeWindow? Keys = options is { Dedupe: true, IsPacked: false } ? new(options.DedupeMilliseconds, cold) : null;
@@ -49,15 +55,24 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>The records of its dead letters, by their offsets. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
     public ImmutableSortedDictionary<ulong, DeadLetterRecord> Letters = ImmutableSortedDictionary<ulong, DeadLetterRecord>.Empty;
 
-    /// <summary>The queue's lanes, which take the place of <see cref="Line"/> and <see cref="Groups"/>; null if it has none.</summary>
+    /// <summary>
+    /// The queue's lanes (sub-queues with their own rate limits), which take the place of <see cref="Line"/> and <see cref="Groups"/>; null
+    /// if it has none.
+    /// </summary>
     public LaneSet? Lanes;
 
-    /// <summary>The dedupe keys and the waiting messages of a packed queue; null for other queues.</summary>
+    /// <summary>
+    /// The dedupe keys and the waiting messages of a packed queue, which stores many small messages together in blocks; null for other
+    /// queues.
+    /// </summary>
     public Backlog? Backlog;
 
     public QueuePhase Phase;
 
-    /// <summary>Whether the queue was in a transaction with keys of clients, or leases of another queue. Not in the digest.</summary>
+    /// <summary>
+    /// Whether the queue was in a transaction with keys of clients, or leases of another queue. Not part of the digest (the hash of the
+    /// replicated state).
+    /// </summary>
     public bool IsUsedWithKeys;
 
     public ulong NextOffset;
@@ -82,7 +97,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Bytes of the payloads and headers of all messages.</summary>
     public ulong Bytes;
 
-    /// <summary>The number of the transaction whose checks the Pending counts belong to. Not replicated.</summary>
+    /// <summary>The number of the transaction whose checks filled the Pending fields below. Not replicated.</summary>
     public ulong PendingStamp;
     public ulong PendingAdded;
     public ulong PendingAccepted;
@@ -105,11 +120,12 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public bool IsServing => Phase == QueuePhase.Serving;
 
     /// <summary>
-    /// Whether it has no deduplication, limit on accepted messages, lanes or packing. Then a run of messages can be added as a whole.
+    /// Whether it has no deduplication, limit on accepted messages, lanes or packing. Then a run (many enqueues in one operation) can be
+    /// added as a whole.
     /// </summary>
     public bool IsPlain => Options is { Dedupe: false, AcceptedMax: 0 } && Lanes is null && Backlog is null;
 
-    /// <summary>New lease numbers are above this one, which each recovery from a backup raises.</summary>
+    /// <summary>New lease numbers are above this number. Each recovery from a backup raises it.</summary>
     /// <remarks>
     /// A consumer holds lease 1 of offset 7. The cluster is restored to a time before that message, and a new message gets offset 7. If its
     /// first lease were number 1 too, the old consumer's ack would remove a message that it has never seen.
@@ -121,13 +137,13 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>About how many bytes of memory its lanes and its backlog take.</summary>
     public long PackedBytes => IsRemoved ? 0 : ((long)(Lanes?.All.Count ?? 0) * Limits.LaneBytes) + (Backlog?.BytesHeld ?? 0);
 
-    // Every accepted message has an offset or is in the backlog.
+    // The number of messages ever accepted. Each of them has had an offset or is still in the backlog.
     public ulong Accepted => NextOffset + Packed;
 
     /// <summary>What counts towards the limit of accepted messages.</summary>
     public ulong Counted => Lanes is null ? Accepted : Backlog?.KeysAccepted ?? (ulong)Keys!.Count;
 
-    /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
+    /// <summary>The slot (the number in the message store) of the message that is leased next; 0 if there is none.</summary>
     public int First => Lanes?.First ?? Line.First;
 
     /// <summary>Messages that can be leased now. A lane offers one at a time.</summary>
@@ -211,7 +227,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Updates the queue's part of the digest and returns the change of the digest.</summary>
     public ulong Seal()
     {
-        // A count that has gone below zero would be huge.
+        // The counts are unsigned, so one that has gone below zero would be huge.
         Core.Invariant.Check((Ready | Delayed | Leased | Dead | Waiting) <= Limits.SlotsMax && (Live > 0 || Bytes == 0));
         if (Timeline.Spans.Count > 1)
         {

@@ -5,8 +5,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue;
 
 /// <summary>
-/// A message in 32 bytes. Its offset and queue follow from its slot, and what only some messages have is in the columns of its <see
-/// cref="MessagePage"/>. Invariant: a dead message has no <see cref="SortKey"/>. So equal states have equal hashes.
+/// A message in 32 bytes. Its offset and queue follow from its slot (its number in the message store). Fields that only some messages have
+/// are in the columns of its <see cref="MessagePage"/>. Invariant: a dead message has no <see cref="SortKey"/>. So equal states have equal
+/// hashes.
 /// </summary>
 internal struct Message
 {
@@ -20,7 +21,7 @@ internal struct Message
     /// </summary>
     public ulong SortKey;
 
-    /// <summary>A part of the hash of payload and headers, which detects damaged files.</summary>
+    /// <summary>A 32-bit hash of the payload and the headers, which detects damaged files.</summary>
     public uint PayloadHash;
 
     /// <summary>The next slot in the queue's ready list; 0 at the end.</summary>

@@ -7,8 +7,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The state machine of a message, from its enqueue to its removal: delayed, waiting for its group, ready, leased, dead. Each transition
-/// updates the counts, lists and timers of the queue, and the digest. Callers check first that it is allowed.
+/// The state machine of a message, from its enqueue to its removal: delayed, waiting for earlier messages of its message group, ready,
+/// leased, dead. Each transition updates the counts, lists and timers of the queue, and the digest (the hash of the replicated state). A
+/// slot is a message's number in the message store. Callers check first that it is allowed.
 /// </summary>
 internal sealed class MessageLifecycle(QueueState owner)
 {
@@ -34,8 +35,8 @@ internal sealed class MessageLifecycle(QueueState owner)
     }
 
     /// <summary>
-    /// Adds the messages of a run to a queue that <see cref="LiveQueue.IsPlain"/>, a page at a time. The state is the same as after an
-    /// <see cref="Enqueue(LiveQueue, in NewMessage)"/> of each.
+    /// Adds the messages of a run (many enqueues in one operation) to a queue that <see cref="LiveQueue.IsPlain"/>, a page at a time. The
+    /// state is the same as after an <see cref="Enqueue(LiveQueue, in NewMessage)"/> of each.
     /// </summary>
     /// <returns>The offset of the first.</returns>
     public ulong Enqueue(LiveQueue queue, in RunReader run)
@@ -148,7 +149,9 @@ internal sealed class MessageLifecycle(QueueState owner)
         Remove(queue, slot);
     }
 
-    /// <summary>Ends a lease before its deadline. If it gives back its attempt, the lease does not count towards the limit.</summary>
+    /// <summary>
+    /// Ends a lease before its deadline. If the consumer gives the attempt back, the lease does not count towards the limit on attempts.
+    /// </summary>
     public void Nack(LiveQueue queue, int slot, ulong delay, bool givesBack, ReadOnlySpan<byte> error)
     {
         var tries = _messages.TriesOf(slot);
@@ -246,7 +249,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             Group = _messages.GroupOf(slot),
         };
         var health = _payloads.Inspect(message, queue.Number, _messages.OffsetOf(slot), out var stored);
-        // The moved message keeps its hash. A replica with a damaged copy would compute another one, and diverge.
+        // The moved message keeps its hash. A replica with a damaged copy would compute a different hash, and diverge.
         var offset = Enqueue(other, stored, message.Payload.HasHeaders, message.PayloadHash, moved);
         if (health != PayloadHealth.Sound)
         {
@@ -327,8 +330,8 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         queue.Lanes?.EndLease(slot);
 
-        // From cluster level 2 on, a lease that is given back never kills its message, even if an update has lowered the limit below its
-        // attempts.
+        // From cluster level 2 on, a lease that is given back never kills its message, even if an update of the queue has lowered the limit
+        // on attempts below the message's count.
         if (!(givesBack && owner.IsBounded) && IsLastAttempt(queue, slot))
         {
             Become(queue, slot, MessageState.Dead, sortKey: 0);
@@ -342,8 +345,8 @@ internal sealed class MessageLifecycle(QueueState owner)
     }
 
     /// <summary>
-    /// Makes a message ready or delayed, or lets it wait if an earlier message of its group is still open. The message must be out of the
-    /// digest, and is added again.
+    /// Makes a message ready or delayed, or lets it wait if an earlier message of its group is still open. The caller must have taken the
+    /// message's hash out of the digest. This method adds the new one.
     /// </summary>
     private void Admit(LiveQueue queue, int slot, ulong delay)
     {
@@ -375,7 +378,10 @@ internal sealed class MessageLifecycle(QueueState owner)
         Schedule(queue, next, delay: 0);
     }
 
-    /// <summary>Makes a message ready, at once or after a delay. The message must be out of the digest, and is added again.</summary>
+    /// <summary>
+    /// Makes a message ready, at once or after a delay. The caller must have taken the message's hash out of the digest. This method adds
+    /// the new one.
+    /// </summary>
     private void Schedule(LiveQueue queue, int slot, ulong delay)
     {
         if (delay > 0)

@@ -3,7 +3,9 @@ using Wetware.Capnp;
 
 namespace Wetware.Queue;
 
-/// <summary>Builds and encodes messages one after another in the same memory. The bytes are valid until the next message.</summary>
+/// <summary>
+/// Builds and encodes Cap'n Proto messages one after another in the same memory. The bytes are valid until the next message.
+/// </summary>
 /// <param name="firstSegmentBytes">
 /// The size of the first segment. A message that fits has one segment, so its encoding depends on its content only and not on earlier
 /// messages.

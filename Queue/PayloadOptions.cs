@@ -3,7 +3,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
-/// <summary>Where a machine stores the payloads of its messages.</summary>
+/// <summary>Where a queue state machine stores the payloads of its messages.</summary>
 /// <param name="CacheBytes">Bytes of memory for payloads. Beyond it, the chunk that was unused for longest is written to a file.</param>
 /// <param name="Open">Opens an empty set of files, which the machine disposes of. Null to store all payloads in memory.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -39,15 +39,21 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     public long CopiedBytesMax { get; init; } = Limits.PayloadBytesCopied;
 
     /// <summary>
-    /// Whether a snapshot's metadata is read even if its chunk of the file fails the checksum. The metadata has a checksum of its own, and
-    /// the damage may be in a neighbouring payload. Used when no other copy exists.
+    /// Whether a snapshot's metadata is read even if the piece of the file that holds it fails the checksum. The metadata has a checksum of
+    /// its own, and the damage may be in a neighbouring payload. Used when no other copy exists.
     /// </summary>
     internal bool IsLastCopy { get; init; }
 
-    /// <summary>Bytes of the smallest payload that a file can leave in the log. A reference to a smaller one would save little.</summary>
+    /// <summary>
+    /// The size of the smallest payload for which a payload file refers to the copy in the write-ahead log. A reference to a smaller one
+    /// would save little.
+    /// </summary>
     internal int LoggedPayloadBytesMin { get; init; } = 96;
 
-    /// <summary>The base 2 logarithm of the offsets that one part of a snapshot's index covers. Such a part takes 0.6 to 4.2 MiB.</summary>
+    /// <summary>
+    /// The base 2 logarithm of the number of offsets that one part (file) of a snapshot's message index covers. Such a part takes 0.6 to
+    /// 4.2 MiB.
+    /// </summary>
     internal int IndexPartOffsetsLog { get; init; } = 16;
 
     /// <summary>

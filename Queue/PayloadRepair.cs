@@ -8,7 +8,7 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// Finds and repairs the damaged payloads of one replica, record by record. Nothing here changes the replicated state. Must be used on the
-/// machine's thread. A method throws <see cref="IOException"/> if the disk fails in another way than by damage.
+/// queue state machine's thread. A method throws <see cref="IOException"/> if the disk fails in another way than by damage.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PayloadRepair
@@ -27,14 +27,16 @@ public sealed class PayloadRepair
     /// <summary>Whether a payload keeps a damaged or missing file in use. Then a new snapshot would fail, or refer to this file.</summary>
     public bool UsesDamagedFile => _state.Payloads.Damaged.Any(static record => record.Health != PayloadHealth.Lost);
 
-    /// <summary>Whether a block of a packed queue is damaged. The machine stops at a command that needs it.</summary>
+    /// <summary>
+    /// Whether a block of a packed queue (many small messages stored together) is damaged. The machine stops at a command that needs it.
+    /// </summary>
     public bool LacksBlock => _state.Payloads.Damaged.Any(static record => record.IsBlock);
 
     /// <summary>A page of the list of known damaged payloads. Its order is stable while the list does not change.</summary>
     public IReadOnlyList<DamagedPayload> List(int skipped, int countMax) =>
         [.. _state.Payloads.Damaged.Skip(skipped).Take(countMax).ToArray().Select(Describe)];
 
-    /// <summary>The first chunk on a disk with at least this number; null if there is none. Known damage is left out.</summary>
+    /// <summary>The first chunk of payloads on disk with at least this number; null if there is none. Known damage is left out.</summary>
     public StoredChunk? FindStored(int from) => FindStored(from, isUnread: false);
 
     /// <summary>
@@ -94,7 +96,7 @@ public sealed class PayloadRepair
         }
     }
 
-    /// <summary>Returns this replica's copy of a payload for another one; null if it has no sound copy.</summary>
+    /// <summary>Returns this replica's copy of a payload for another replica; null if it has no intact copy.</summary>
     /// <inheritdoc cref="DamagedPayload" path="/param"/>
     public byte[]? Read(int queue, ulong offset, ReadOnlySpan<byte> key) =>
         PayloadOwner.Find(_state, queue, offset, key) is { } owner && owner.Inspect(out var payload) == PayloadHealth.Sound
@@ -120,9 +122,9 @@ public sealed class PayloadRepair
     }
 
     /// <summary>
-    /// Moves the remains of a message or value to a record that is marked as lost, so that snapshots and backups do not need the damaged
-    /// file. It can still be replaced later. Nothing is moved for a missing file, which may come back, for a block, or at cluster level 1,
-    /// whose releases cannot load such records.
+    /// Moves the damaged bytes of a message or value to a record that is marked as lost, so that snapshots and backups do not need the
+    /// damaged file. It can still be replaced later. Nothing is moved for a missing file, which may come back, for a block, or at cluster
+    /// level 1, whose releases cannot load such records.
     /// </summary>
     /// <returns>Whether it was moved.</returns>
     public bool TryMarkLost(DamagedPayload damaged)
@@ -141,7 +143,9 @@ public sealed class PayloadRepair
         return true;
     }
 
-    /// <summary>Marks a message as lost because its bytes come from a damaged log entry. Only for the last copy of a state.</summary>
+    /// <summary>
+    /// Marks a message as lost because its bytes come from a damaged log entry. Only for use when no other replica has the state.
+    /// </summary>
     /// <returns>False if the queue is packed, where a single message cannot be marked.</returns>
     internal bool TryCondemn(QueueId id, ulong offset)
     {
@@ -162,7 +166,8 @@ public sealed class PayloadRepair
     }
 
     /// <summary>
-    /// Marks the value of an existing key as lost because it comes from a damaged log entry. Only for the last copy of a state.
+    /// Marks the value of an existing key as lost because it comes from a damaged log entry. Only for use when no other replica has the
+    /// state.
     /// </summary>
     /// <returns>False for a reserved key, whose value the cluster needs, and at cluster level 1.</returns>
     internal bool TryCondemn(byte[] key)

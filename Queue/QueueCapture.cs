@@ -7,8 +7,8 @@ using Wetware.Queue.Snapshots;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The replicated state of a machine at the time of <see cref="QueueMachine.Capture"/>. Any thread can write it as a snapshot while the
-/// machine applies commands. Both share pages, and the machine copies the pages that it changes.
+/// The replicated state of a queue state machine at the time of <see cref="QueueMachine.Capture"/>. Any thread can write it as a snapshot
+/// while the machine applies commands. Both share pages, and the machine copies the pages that it changes.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QueueCapture

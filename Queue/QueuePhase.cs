@@ -1,8 +1,8 @@
 namespace Wetware.Queue;
 
 /// <summary>
-/// Whether a queue is in service, or is being moved by a split. Invariant: a queue that is not in service leases nothing and runs no
-/// timers.
+/// Whether a queue is in service, or is being moved to another Raft group by a split. Invariant: a queue that is not in service leases
+/// nothing and runs no timers.
 /// </summary>
 internal enum QueuePhase
 {

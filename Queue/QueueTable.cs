@@ -5,7 +5,7 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// The queues by number and by name. A number is never used twice, so a client that knows a deleted queue cannot reach another one.
-/// Invariant: the queue with number n is at place n modulo the length of the table.
+/// Invariant: the queue with number n is at index n modulo the length of the table.
 /// </summary>
 internal sealed class QueueTable
 {
@@ -16,7 +16,9 @@ internal sealed class QueueTable
     /// <summary>The queues in the order of their numbers.</summary>
     public IReadOnlyList<LiveQueue> All => _all;
 
-    /// <summary>The queues that remove messages by themselves, in the order of their numbers.</summary>
+    /// <summary>
+    /// The queues that remove messages or dedupe keys by themselves because of their retention options, in the order of their numbers.
+    /// </summary>
     public IReadOnlyList<LiveQueue> Retaining => _retaining;
 
     /// <summary>The last number that was used. The first is 1.</summary>
@@ -34,7 +36,7 @@ internal sealed class QueueTable
         return count;
     }
 
-    /// <summary>Finds a queue that is in service.</summary>
+    /// <summary>Finds a queue that is in service, which means that it is not being moved to another Raft group.</summary>
     public LiveQueue? Find(QueueId id) => FindAny(id) is { IsServing: true } queue ? queue : null;
 
     /// <summary>Why a queue is not in service.</summary>
@@ -56,10 +58,10 @@ internal sealed class QueueTable
         return null;
     }
 
-    /// <summary>Whether no queue has the place of this number.</summary>
+    /// <summary>Whether no queue uses the table entry for this number.</summary>
     public bool IsFree(int number) => _places[number % QueueLimits.QueuesMax] is null;
 
-    /// <summary>The next number whose place is free. There must be one.</summary>
+    /// <summary>The next number whose table entry is free. There must be one.</summary>
     public int NextNumber()
     {
         Invariant.Check(_all.Count < QueueLimits.QueuesMax);

@@ -20,7 +20,10 @@ public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long 
     /// <summary>The maximum number of reader groups whose lag is computed. Those with later names are left out.</summary>
     private const int ReadersMax = 256;
 
-    /// <summary>Whether the queue has the signs of a stream, whose messages stay: a reader group, or a retention by age or size.</summary>
+    /// <summary>
+    /// Whether the queue looks like a stream, whose messages stay after they are read: it has a reader group, or a retention by age or
+    /// size.
+    /// </summary>
     internal bool IsStream { get; init; }
 
     internal static QueueUsage Of(QueueState state, LiveQueue queue)

@@ -4,8 +4,9 @@ using System.Runtime.InteropServices;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The 64-bit hash of the digest: a multiplication whose halves are combined. It is the same on every machine and in every release. It
-/// detects replicas that have diverged by accident. It does not protect against deliberate collisions.
+/// The 64-bit hash function for the digest, by which replicas compare their state. It combines the two halves of a 128-bit product. It is
+/// the same on every host and in every release. It detects replicas that have diverged by accident. It does not protect against deliberate
+/// collisions.
 /// </summary>
 internal static class StateHash
 {

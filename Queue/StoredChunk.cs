@@ -4,7 +4,7 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 
-/// <summary>A chunk of payloads on a disk, which any thread can verify while the machine goes on.</summary>
+/// <summary>A chunk of payloads on a disk, which any thread can verify while the queue state machine keeps running.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StoredChunk
 {
@@ -41,7 +41,7 @@ public sealed class StoredChunk
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
-            // The machine may also have freed it in the meantime.
+            // The chunk need not be damaged: the machine may have freed it in the meantime.
             HasFailed = true;
             return false;
         }

@@ -3,7 +3,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>Gives a single command or query to the machine of the application, and writes its result.</summary>
+/// <summary>Gives a single command or query to the application's state machine, and writes its result.</summary>
 internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects effects, IdempotencyTable keys)
 {
     private ArrayBufferWriter<byte> _result = new();
@@ -66,7 +66,8 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         }
         catch (Exception failure) when ((tag.RejectsBadEffects || effects.HasRefusedOptions) && effects.RuleBehind(failure) is { } rule)
         {
-            // The command asked for an invalid effect. Every replica throws at the same point, so its earlier effects can stay.
+            // The command asked for an invalid effect, such as a timer without a name. Every replica throws at the same point, so its
+            // earlier effects can stay.
             effects.Reject(rule);
         }
 
@@ -75,7 +76,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
             : _result.WrittenCount > MachineLimits.ReplyBytesMax ? MachineStatus.TooLarge
             : MachineStatus.Ok;
         var result = status == MachineStatus.Ok ? _result.WrittenSpan : default;
-        // The checksum leaves out the text of a rejection, so that another build can word it differently.
+        // The checksum leaves out the text of a rejection, so that another build of the application can word it differently.
         effects.EndCommand(status, result);
         if (effects.Rejection is { } reason)
         {

@@ -6,7 +6,7 @@ namespace Wetware.Queue.Applications;
 
 /// <summary>
 /// Decides once, before a request is proposed, whether its commands can be read and which version they need. If each replica decided for
-/// itself, a build with a stricter serializer would turn acknowledged commands into rejections. Safe for concurrent use.
+/// itself, an application build with a stricter serializer would turn acknowledged commands into rejections. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// Node 1 runs a build that reads an unknown field leniently. It applies entry 10 and acknowledges it. Node 2 runs a build that throws on
@@ -19,7 +19,7 @@ internal static class CommandValidation
 
     /// <summary>Writes the log entry for a request with commands.</summary>
     /// <param name="validator">The machine; null if it takes any bytes.</param>
-    /// <param name="build">Its registration on this node.</param>
+    /// <param name="build">The machine as this node's build of the application has registered it.</param>
     /// <param name="request">The request of the client.</param>
     /// <param name="entry">Receives the entry.</param>
     /// <param name="older">What the oldest build among the replicas has found; null if none is older than this one.</param>

@@ -6,14 +6,15 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Applications;
 
 /// <summary>
-/// Translates the queue machine's command that sets the date into an entry for the application's machine, which needs the date too.
+/// Translates the queue state machine's command that sets the date into a log entry for the application's state machine, which needs the
+/// date too.
 /// </summary>
 internal static class DateEntry
 {
     /// <summary>No command that sets the date is longer, so longer commands are not parsed.</summary>
     private const int CommandBytesMax = 256;
 
-    /// <summary>The entry for a command of the queue machine; null if that sets no date.</summary>
+    /// <summary>The entry for a command of the queue machine; null if the command sets no date.</summary>
     public static byte[]? From(ReadOnlySpan<byte> command)
     {
         if (command.Length > CommandBytesMax)

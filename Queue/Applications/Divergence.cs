@@ -2,7 +2,9 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>How a replica of a machine differs from others, or from the build that ran before it.</summary>
+/// <summary>
+/// How a replica of an application's state machine differs from other replicas, or from the application build that ran before it.
+/// </summary>
 /// <param name="IsOutvoted">Whether a majority agrees on another result. Otherwise, it is not known who is right.</param>
 /// <param name="Entry">The first entry at which the difference is known.</param>
 /// <param name="Finding">The difference, for people.</param>

@@ -2,7 +2,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>The results of a machine's commands by their idempotency keys. A key leaves only when it expires.</summary>
+/// <summary>The results of a state machine's commands, by their idempotency keys. A key is removed only when it expires.</summary>
 internal sealed class IdempotencyTable
 {
     /// <summary>Bytes that a key costs besides its reply.</summary>

@@ -23,10 +23,15 @@ namespace Wetware.Queue.Applications;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MachineCore
 {
-    /// <summary>The first byte of a snapshot below cluster level 4.</summary>
+    /// <summary>
+    /// The first byte of a snapshot below cluster level 4. The cluster level is the version of the replicated behaviour and data formats.
+    /// </summary>
     private const byte FirstFormat = 1;
 
-    /// <summary>The first byte of a snapshot that also has the checksum, the digest and the idempotency keys.</summary>
+    /// <summary>
+    /// The first byte of a snapshot that also has the checksum of all results, the digest (the hash of the application's state) and the
+    /// idempotency keys.
+    /// </summary>
     private const byte SecondFormat = 2;
 
     /// <summary>From cluster level 5 on, a snapshot has this byte and the offset of the date before its format byte.</summary>
@@ -36,7 +41,8 @@ public sealed class MachineCore
     private const byte SkipPrefix = 4;
 
     /// <summary>
-    /// Once a reply has so many bytes, the remaining commands of its request are not applied. So the reply fits into its session.
+    /// Once a reply has this many bytes, the remaining commands of its request are not applied. So the reply stays small enough for its
+    /// command session to store it for retries.
     /// </summary>
     private const int ResultsBytesEnough = QueueLimits.ReplyBytesMax - (2 * MachineLimits.ReplyBytesMax);
 
@@ -81,14 +87,16 @@ public sealed class MachineCore
     /// <summary>The latest time of any entry, in Unix milliseconds.</summary>
     public ulong Clock => _effects.Clock;
 
-    /// <summary>The version of the group; 0 before the first <see cref="MachineRequestKind.Switch"/>.</summary>
+    /// <summary>
+    /// The version of the state machine that the Raft group runs; 0 before the first <see cref="MachineRequestKind.Switch"/>.
+    /// </summary>
     public int Version => _effects.Version;
 
-    /// <summary>The number of commands that the machine has applied in its life.</summary>
+    /// <summary>The number of commands that the machine has applied since the start of the log.</summary>
     public ulong Commands => _effects.Commands;
 
     /// <summary>
-    /// The approximate memory of its timers, published messages and stored replies. The application's state is not included.
+    /// The approximate memory of the machine's timers, published messages and stored replies. The application's state is not included.
     /// </summary>
     public long BytesHeld => _effects.BytesHeld + _sessions.Bytes + _keys.Bytes;
 
@@ -106,7 +114,7 @@ public sealed class MachineCore
     /// <summary>How this replica differed from another one at their last comparison; empty if it did not. Not replicated.</summary>
     public string Mismatch => Divergence?.Finding ?? "";
 
-    /// <summary>The comparison of checksums; null until the first entry of cluster level 4.</summary>
+    /// <summary>The comparison of checksums; null until the first entry that only a cluster at level 4 or higher writes.</summary>
     internal ReplicaComparison? Comparison { get; private set; }
 
     /// <summary>Null while no difference is known. Not replicated.</summary>
@@ -118,7 +126,10 @@ public sealed class MachineCore
     /// <inheritdoc cref="MachineEffects.Unreadable"/>
     internal UnreadableEntries? Unreadable => _effects.Unreadable;
 
-    /// <summary>The last OnTimer or OnVersion that a refused effect has ended; null if there is none. Not replicated.</summary>
+    /// <summary>
+    /// The last call of OnTimer or OnVersion that ended early because it asked for an invalid effect; null if there is none. Not
+    /// replicated.
+    /// </summary>
     internal (LogIndex Index, string Finding)? Refusal { get; private set; }
 
     /// <summary>Makes a replica from a snapshot.</summary>
@@ -314,7 +325,9 @@ public sealed class MachineCore
         };
     }
 
-    /// <summary>Turns on the rules of cluster level 8, for good.</summary>
+    /// <summary>
+    /// Turns on the rules of cluster level 8 for good: an invalid effect ends only its call, and published messages can have options.
+    /// </summary>
     private void EnableRejectedEffects()
     {
         _onRefusal = RefusalPolicy.EndCall;
@@ -461,9 +474,9 @@ public sealed class MachineCore
             return session.Sequences[place] == request.Number ? _sessions.Reply(session, place) : Reply(MachineStatus.SessionStale);
         }
 
-        // The session also stores a refusal. Suppose request 7 is refused at entry 20 because the outbox is full, and the client reports
-        // that it had no effect. A delayed duplicate of request 7 arrives at entry 25, when there is room. Without the stored refusal, it
-        // would be applied.
+        // The session also stores a refusal. Suppose request 7 is refused at entry 20 because too many published messages are waiting, and
+        // the client reports that it had no effect. A delayed duplicate of request 7 arrives at entry 25, when there is room. Without the
+        // stored refusal, it would be applied.
         var status =
             !CommandTag.IsWellFormed(request.Kind, commands) ? MachineStatus.Malformed
             : Version == 0 ? MachineStatus.NotStarted

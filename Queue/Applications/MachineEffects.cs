@@ -6,7 +6,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>The context of a state machine, with the replicated state that the machine changes through it: timers and messages.</summary>
+/// <summary>
+/// The context through which an application's state machine causes effects. It holds the replicated state that these effects change: timers
+/// and published messages.
+/// </summary>
 internal sealed class MachineEffects : MachineContext
 {
     /// <summary>Bytes that a waiting message costs besides its payload and its name.</summary>
@@ -15,7 +18,7 @@ internal sealed class MachineEffects : MachineContext
     /// <summary>Bytes that a timer costs besides the characters of its name.</summary>
     private const int TimerBytes = 128;
 
-    /// <summary>Marks the time of a timer as a date.</summary>
+    /// <summary>The bit that marks a timer's due time as a date, rather than a time of the replicated clock.</summary>
     private const ulong DateFlag = 1UL << 63;
 
     private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -48,10 +51,15 @@ internal sealed class MachineEffects : MachineContext
 
     public override DateTimeOffset Date => DateTimeOffset.FromUnixTimeMilliseconds((long)new ClockState(DateOffset ?? 0).DateOf(Clock));
 
-    /// <summary>How far the clock is ahead of the date; null until the first date, which only a cluster at level 5 sets.</summary>
+    /// <summary>
+    /// How many milliseconds the replicated clock, which never goes back, is ahead of the date on the members' system clocks. Null until
+    /// the first date is set, which needs cluster level 5.
+    /// </summary>
     public ulong? DateOffset { get; set; }
 
-    /// <summary>Whether the group has ever been told the date. Until then, a timer for a date is an ordinary timer on the clock.</summary>
+    /// <summary>
+    /// Whether the Raft group has ever been told the date. Until then, a timer for a date is an ordinary timer on the clock.
+    /// </summary>
     public bool HasDate => DateOffset is not null;
 
     public override int Version => _version;
@@ -87,7 +95,10 @@ internal sealed class MachineEffects : MachineContext
     /// <summary>Why the current command is rejected; null if it is not.</summary>
     public string? Rejection { get; private set; }
 
-    /// <summary>Whether the log has shown cluster level 8, from which on a snapshot can have messages with options.</summary>
+    /// <summary>
+    /// Whether the log has shown that the cluster has reached level 8. From then on, published messages can have options, also in
+    /// snapshots.
+    /// </summary>
     public bool TakesOptions { get; set; }
 
     /// <summary>Whether the last refused effect was a message with unsupported or invalid options. That never stops the machine.</summary>
@@ -141,7 +152,7 @@ internal sealed class MachineEffects : MachineContext
         _version = version;
     }
 
-    /// <summary>Records that the members' system clocks show a date at the current entry.</summary>
+    /// <summary>Records the date that the members' system clocks show at the current entry.</summary>
     public void SetDate(ulong date) => DateOffset = new ClockState(DateOffset ?? 0).OffsetFor(Clock, date);
 
     /// <summary>
@@ -182,7 +193,7 @@ internal sealed class MachineEffects : MachineContext
     public override void Reject(string reason) =>
         Rejection = reason ?? throw Refuse(new ArgumentNullException(nameof(reason)), "a rejection has a reason");
 
-    /// <summary>Forgets the messages before a number.</summary>
+    /// <summary>Forgets the published messages whose numbers are below the given one.</summary>
     public void Trim(ulong number)
     {
         while (_messages.TryPeek(out var first) && first.Number < number)
@@ -210,7 +221,7 @@ internal sealed class MachineEffects : MachineContext
             output.Write(message.Queue);
             if (!message.Options.IsEmpty)
             {
-                // A negative length announces options before the payload.
+                // A negative length tells the reader that the message's options come before its payload.
                 output.Write(-message.Options.Length);
                 output.Write(message.Options.Span);
             }

@@ -3,7 +3,10 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>Names what the three numbers of a <see cref="MachineRequest"/> hold in each kind of request that reuses them.</summary>
+/// <summary>
+/// Names what the three numeric fields (account, session and number) of a <see cref="MachineRequest"/> hold in each kind of request that
+/// reuses them.
+/// </summary>
 internal static class MachineRequestFields
 {
     /// <summary>In a tick, a switch or a checkpoint: the cluster level that its proposer knew; 0 if it names none.</summary>

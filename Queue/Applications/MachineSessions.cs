@@ -3,7 +3,10 @@ using Wetware.Queue.Sessions;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>The command sessions in the snapshot of a state machine.</summary>
+/// <summary>
+/// Saves and loads the command sessions in a state machine's snapshot. A session stores a client's recent replies, so that a retried
+/// command is not applied twice.
+/// </summary>
 internal static class MachineSessions
 {
     public static void Save(SessionTable sessions, BinaryWriter output)

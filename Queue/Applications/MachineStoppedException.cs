@@ -9,6 +9,6 @@ namespace Wetware.Queue.Applications;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MachineStoppedException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>The condition that it causes.</summary>
+    /// <summary>The kind of condition (a reported problem) that this exception causes.</summary>
     internal ConditionKind Kind { get; init; } = ConditionKind.MachineStopped;
 }

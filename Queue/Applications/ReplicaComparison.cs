@@ -5,8 +5,9 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Queue.Applications;
 
 /// <summary>
-/// Compares a replica with what the voters have reported at each checkpoint. Checkpoints and reports are log entries, so a build that
-/// replays the log is also compared with the builds that wrote it. Not replicated.
+/// Detects replicas of an application's state machine that have diverged. At each checkpoint, the voters report a checksum of their results
+/// and a digest (a hash of their state), and this replica compares them with its own. Checkpoints and reports are log entries, so a build
+/// that replays the log is also compared with the builds that wrote it. Not replicated.
 /// </summary>
 /// <remarks>
 /// The body of a report has the checksum, a byte that says whether there is a digest, the digest, and a trail: two bytes of the checksum
@@ -14,7 +15,7 @@ namespace Wetware.Queue.Applications;
 /// </remarks>
 internal sealed class ReplicaComparison
 {
-    /// <summary>Entries in a trail. With more between two checkpoints, the older half is forgotten.</summary>
+    /// <summary>The maximum number of entries in a trail. If more lie between two checkpoints, the older half is forgotten.</summary>
     private const int TrailMax = 16_384;
 
     private const int HeadBytes = 17;
@@ -38,7 +39,7 @@ internal sealed class ReplicaComparison
     /// <summary>Null while no difference is known.</summary>
     public Divergence? Divergence { get; private set; }
 
-    /// <summary>Whether an operator has accepted <see cref="Divergence"/>, and the next decision replaces it.</summary>
+    /// <summary>Whether an operator has accepted <see cref="Divergence"/>, so that the next decided checkpoint replaces it.</summary>
     public bool IsAccepted { get; private set; }
 
     /// <summary>
@@ -83,7 +84,8 @@ internal sealed class ReplicaComparison
     }
 
     /// <summary>
-    /// The entry that reports this voter's result at the last checkpoint; null if there is no checkpoint, or it has reported or may not.
+    /// The entry that reports this voter's result at the last checkpoint; null if there is no checkpoint, or if this voter has already
+    /// reported or is not allowed to.
     /// </summary>
     public byte[]? NewReport(NodeId self)
     {
@@ -160,7 +162,7 @@ internal sealed class ReplicaComparison
             );
         }
 
-        // Both trails end at the checkpoint. One that began at a snapshot is shorter.
+        // Both trails end at the checkpoint. The trail of a replica that was loaded from a snapshot can be shorter.
         var common = Math.Min(_trail.Count, trail.Length / sizeof(ushort));
         var back = common;
         while (back > 0 && BinaryPrimitives.ReadUInt16LittleEndian(trail[^(sizeof(ushort) * back)..]) == _trail[^back].Checksum)

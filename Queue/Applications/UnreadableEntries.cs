@@ -3,10 +3,13 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>The entries with a command that this build has rejected as unreadable, although another build may have applied it.</summary>
+/// <summary>
+/// The log entries with a command that this build of the application has rejected as unreadable, although another build may have applied
+/// it.
+/// </summary>
 /// <param name="First">The first of them, at most <see cref="ListedMax"/>.</param>
 /// <param name="Last">The last one.</param>
-/// <param name="Count">The number of all.</param>
+/// <param name="Count">Their total number.</param>
 internal sealed record UnreadableEntries(ImmutableList<LogIndex> First, LogIndex Last, long Count)
 {
     private const int ListedMax = 100;

@@ -7,9 +7,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// The dedupe keys and the waiting messages of a packed queue: one that stores many small messages together in blocks. With lanes, a
-/// message gets its own slot and offset only when it is about to be leased. Without lanes, messages can only be scanned. Invariant: no list
-/// is empty, and <see cref="Count"/> is the sum of their lengths.
+/// The dedupe keys and the waiting messages of a packed queue: one that stores many small messages together in blocks. With lanes
+/// (sub-queues with their own rate limits), a message gets its own slot and offset only when it is about to be leased. Without lanes,
+/// messages can only be scanned. Invariant: no list is empty, and <see cref="Count"/> is the sum of their lengths.
 /// </summary>
 internal sealed class Backlog(ReplicatedBlockStore blocks)
 {
@@ -43,7 +43,7 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
     public long BytesHeld =>
         Tails.Bytes + Keys.BytesHeld + ((long)Lists.Count * Limits.ListOverheadBytes) + ((long)Blocks.Count * 2 * sizeof(uint));
 
-    /// <summary>A part of the digest.</summary>
+    /// <summary>This object's contribution to the digest (the hash of the replicated state).</summary>
     public ulong Hash =>
         StateHash.Mix(StateHash.Mix(History ^ Count, Bytes) ^ KeysAccepted, ((ulong)Keys.Count << 32) | Blocks.Next) + (ulong)TailBytes;
 
@@ -113,7 +113,7 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
     public void Clear() =>
         (Keys, Tails, Lists, Count, Bytes, TailBytes) = (new(Blocks, Limits.RecentKeysMax), new(Limits.TailCellBytes), [], 0, 0, 0);
 
-    /// <summary>Adds a list from a snapshot. Returns false if its number is taken.</summary>
+    /// <summary>Adds a list from a snapshot. Returns false if a list with this number exists already.</summary>
     public bool TryRestore(int number, in PackedList list)
     {
         (Count, TailBytes) = (Count + list.Count, TailBytes + list.Tail.Count);

@@ -4,9 +4,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// Compresses the blocks of a <see cref="PackedList"/> by LZ77. Replicas compare their blocks, so the output must never change, which no
-/// library promises. A compressed block starts with the complement of its full length, which no plain block does. Steps follow: a count
-/// of bytes, these bytes, the length of a repetition, and its distance.
+/// Compresses the blocks of a <see cref="PackedList"/> by LZ77. Replicas compare their blocks, so the output must never change, and no
+/// compression library promises that. A compressed block starts with the complement of its full length, which no plain block does. Steps
+/// follow, each with a count of literal bytes, those bytes, the length of a match, and its distance.
 /// </summary>
 internal sealed class BlockCodec
 {

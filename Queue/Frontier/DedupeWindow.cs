@@ -11,10 +11,10 @@ namespace Wetware.Queue.Frontier;
 /// <param name="store">Stores the keys.</param>
 internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
 {
-    /// <summary>The keys since <see cref="Since"/>.</summary>
+    /// <summary>The keys that were added since <see cref="Since"/>.</summary>
     public KeySet New { get; private set; } = new(store, Limits.RecentDedupeKeysMax);
 
-    /// <summary>The keys before them that are not forgotten yet.</summary>
+    /// <summary>The older keys that are not forgotten yet.</summary>
     public KeySet Old { get; private set; } = new(store, Limits.RecentDedupeKeysMax);
 
     /// <summary>When the newer set began, on the replicated clock. Zero if there is no limit.</summary>
@@ -25,7 +25,7 @@ internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
 
     public int Count => New.Count + Old.Count;
 
-    /// <summary>A part of the digest.</summary>
+    /// <summary>This object's contribution to the digest (the hash of the replicated state).</summary>
     public ulong Hash => Milliseconds == 0 ? New.HashSum : StateHash.Mix(New.HashSum, Old.HashSum ^ Since);
 
     public bool Contains(UInt128 key) => New.Contains(key) || Old.Contains(key);
@@ -60,6 +60,8 @@ internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
         reclaimer.Add(Old);
     }
 
-    /// <summary>Sets the beginning of the newer set, while a snapshot is loaded or when the time changes.</summary>
+    /// <summary>
+    /// Sets the beginning of the newer set, while a snapshot is loaded or when the clock or the length of the window changes.
+    /// </summary>
     public void RestoreSince(ulong clock) => Since = clock;
 }

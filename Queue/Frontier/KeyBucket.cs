@@ -6,8 +6,8 @@ namespace Wetware.Queue.Frontier;
 
 /// <summary>
 /// One hash bucket of a <see cref="KeySet"/>. Its newest keys are in memory, and the others in blocks that can be on disk. A 16-bit tag of
-/// each key stays in memory. A copy of this struct is a frozen copy. Invariant: tag i belongs to key i, and the keys in memory come last
-/// and are too few for a block.
+/// each key stays in memory. Copying this struct is enough to capture the bucket for a snapshot. Invariant: tag i belongs to key i, and the
+/// keys in memory come last and are too few for a block.
 /// </summary>
 internal struct KeyBucket
 {
@@ -46,7 +46,7 @@ internal struct KeyBucket
         return false;
     }
 
-    /// <summary>Prefetches the blocks with a matching tag.</summary>
+    /// <summary>Prefetches the blocks that have a tag equal to the key's, and so may contain the key.</summary>
     public readonly void Prefetch(UInt128 key, SlabAllocator cells, IBlockStore store)
     {
         var first = 0;

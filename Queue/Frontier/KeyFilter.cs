@@ -5,8 +5,8 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// A Bloom filter for each bucket of a <see cref="KeySet"/>, with all bits of a key in one word (Putze, Sanders and Singler, 2007). So a
-/// search for a new key rarely reads the tags or the disk. Not replicated. Invariant: it has no false negatives.
+/// A Bloom filter for each bucket of a <see cref="KeySet"/>, with all bits of a key in one word (Putze, Sanders and Singler, 2007). With
+/// it, a search for a new key rarely reads the tags or the disk. Not replicated. Invariant: it has no false negatives.
 /// </summary>
 internal sealed class KeyFilter
 {

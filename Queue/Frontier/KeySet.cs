@@ -7,8 +7,8 @@ namespace Wetware.Queue.Frontier;
 
 /// <summary>
 /// An exact set of keys on disk, by linear hashing (Litwin, 1980): one bucket after another is split, so their average size stays the same.
-/// At any size, a known key takes about one read, and few new keys take one. Each key is stored as the first 128 bits of
-/// its SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each bucket.
+/// At any size, looking up a known key takes about one disk read, and looking up a new key rarely takes any. Each key is stored as the
+/// first 128 bits of its SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each bucket.
 /// </summary>
 /// <param name="store">Stores the keys.</param>
 /// <param name="recentMax">The number of recent lookups whose results are cached, a power of two.</param>
@@ -39,7 +39,7 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
     /// <summary>The sum of the hashes of the keys that were added, which does not depend on their order.</summary>
     public ulong HashSum { get; private set; }
 
-    /// <summary>The fingerprint of a key. It is never zero, because zero marks an empty place.</summary>
+    /// <summary>The fingerprint of a key. It is never zero, because zero marks an unused entry.</summary>
     public static UInt128 Fingerprint(ReadOnlySpan<byte> key)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
@@ -94,7 +94,7 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
     public UInt128[] KeysOf(int bucket) => Count == 0 || bucket >= BucketCount ? [] : _buckets[bucket].ReadAll(Cells, store);
 
-    /// <summary>Makes the buckets of an empty set, into which exactly so many keys are added or restored next.</summary>
+    /// <summary>Makes the buckets of an empty set, into which exactly the given number of keys are added or restored next.</summary>
     public void Reserve(int count)
     {
         Invariant.Check(Count == 0);
@@ -111,7 +111,9 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
         (BucketCount, Count) = (number + 1, Count + bucket.Count);
     }
 
-    /// <summary>Frees the blocks of a bucket. The set must not be empty, and afterwards it can only be freed further.</summary>
+    /// <summary>
+    /// Frees the blocks of a bucket. The set must not be empty, and afterwards the only allowed operation is to free its other buckets.
+    /// </summary>
     public void Free(int bucket) => Own(bucket).Clear(Cells, store);
 
     /// <summary>Returns a copy that can be read until <see cref="Release"/>. It can lack empty buckets.</summary>

@@ -1,6 +1,8 @@
 namespace Wetware.Queue.Frontier;
 
-/// <summary>Frees sets of dedupe keys that are forgotten, some buckets at a time. They are not replicated state.</summary>
+/// <summary>
+/// Frees the blocks of expired or deleted sets of dedupe keys, a few buckets at a time. These sets are no longer replicated state.
+/// </summary>
 internal sealed class KeySetReclaimer
 {
     private readonly Queue<KeySet> _sets = new();

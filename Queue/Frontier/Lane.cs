@@ -3,7 +3,8 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// A lane of a queue. Only <see cref="LaneSet"/> changes it. Invariant: <see cref="Leased"/> is at most <see cref="Open"/>.
+/// A lane of a queue: a sub-queue with its own limit on leases and its own delay between leases. Only <see cref="LaneSet"/> changes it.
+/// Invariant: <see cref="Leased"/> is at most <see cref="Open"/>.
 /// </summary>
 internal sealed class Lane(int number, MessageStore messages)
 {
@@ -19,10 +20,12 @@ internal sealed class Lane(int number, MessageStore messages)
     /// <summary>The number of its messages that are still packed in blocks. They come after the ready ones.</summary>
     public uint Packed;
 
-    /// <summary>The lane's contribution to the queue's digest.</summary>
+    /// <summary>The lane's contribution to the queue's digest (the hash of its replicated state).</summary>
     public ulong Hash;
 
-    /// <summary>The sorted set of due or resting lanes that it is in; null if it has no message or may not take another lease.</summary>
+    /// <summary>
+    /// The sorted set of due or resting (paused) lanes that it is in; null if it has no message or may not take another lease.
+    /// </summary>
     public SortedSet<Lane>? Place;
 
     /// <summary>

@@ -8,9 +8,11 @@ namespace Wetware.Queue.Frontier;
 /// When the pause of the last woken lane ended, while further lanes are still waiting to be woken; otherwise 0.
 /// </param>
 /// <param name="Woken">The number of that lane.</param>
-/// <param name="Releasing">The number of the next lane whose held messages enter the new round.</param>
+/// <param name="Releasing">
+/// The number of the next lane whose held messages, which were waiting for the crawl's next round, are released.
+/// </param>
 internal readonly record struct LaneProgress(ulong WokenAt, int Woken, int Releasing)
 {
-    /// <summary>A part of the digest.</summary>
+    /// <summary>This object's contribution to the digest (the hash of the replicated state).</summary>
     public ulong Hash => this == default ? 0 : StateHash.Mix(WokenAt, ((ulong)(uint)Woken << 32) | (uint)Releasing);
 }

@@ -3,7 +3,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Queue.Frontier;
 
-/// <summary>Answers queries for the lanes of a queue.</summary>
+/// <summary>Answers queries for the lanes of a queue, which are its sub-queues with their own rate limits.</summary>
 internal static class LaneQueries
 {
     public static void Fill(Wire.Lanes.Builder wire, LaneSet lanes, uint countMax)

@@ -3,18 +3,21 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Frontier;
 
-/// <summary>The replicated state of a lane. All else follows from its messages.</summary>
+/// <summary>
+/// The replicated state of a lane, which is a sub-queue with its own rate limit. The lane's other fields are computed from its messages.
+/// </summary>
 internal struct LaneRecord
 {
     /// <summary>
-    /// The index in <see cref="Counts"/> of the number of held messages: those at the end of the backlog that wait for the next round.
+    /// The index in <see cref="Counts"/> of the number of held messages: those at the end of the backlog that wait for the crawl's next
+    /// round.
     /// </summary>
     public const int Held = QueueLimits.LaneCounters - 1;
 
-    /// <summary>The group that names the lane.</summary>
+    /// <summary>The message group that identifies the lane: all messages with this group go to it.</summary>
     public ulong Group;
 
-    /// <summary>The start of its first key. The array never changes.</summary>
+    /// <summary>The first bytes of the lane's first dedupe key, as a name for people. The array never changes.</summary>
     public byte[] Label;
     public ulong Accepted;
 

@@ -6,9 +6,10 @@ namespace Wetware.Queue.Frontier;
 
 /// <summary>
 /// The lanes of a queue: sub-queues with their own limit on leases and their own delay between leases, such as one for each host of a
-/// crawl. The next lease goes to the lane with the fewest leases, and among those to the one whose last lease is oldest. Lanes of several
-/// queues with the same group rest (pause) together, and take turns if both have a delay. Invariant: the place of a lane follows from the
-/// records, the messages, the clock and <see cref="Progress"/>, so a restored replica leases in the same order.
+/// crawl. The next lease goes to the lane with the fewest leases, and among those to the one whose last lease is oldest. A lane is
+/// identified by the message group of its messages. Lanes of different queues with the same group rest (pause) together, and take turns if
+/// both have a delay. Invariant: the position of a lane in this order follows from the records, the messages, the clock and
+/// <see cref="Progress"/>, so a restored replica leases in the same order.
 /// </summary>
 /// <param name="options">The options of the lanes.</param>
 /// <param name="messages">All messages.</param>
@@ -50,10 +51,10 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>The sums of the lanes' counters.</summary>
     public ulong[] Counts { get; } = new ulong[QueueLimits.LaneCounters];
 
-    /// <summary>The contribution of these lanes to the queue's digest.</summary>
+    /// <summary>The contribution of these lanes to the queue's digest (the hash of its replicated state).</summary>
     public ulong Hash { get; private set; } = StateHash.Mix(options.DelayMilliseconds, options.AcceptedMax);
 
-    /// <summary>Whether a lane has changed since the queue was sealed.</summary>
+    /// <summary>Whether a lane has changed since the queue's digest was last updated.</summary>
     public bool IsDirty { get; set; }
 
     /// <summary>
@@ -61,7 +62,9 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// </summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>Where the overdue work of these lanes continues. Set it from a snapshot before the lanes get their messages.</summary>
+    /// <summary>
+    /// Where these lanes continue the work that did not fit into one command. Set it from a snapshot before the lanes get their messages.
+    /// </summary>
     public LaneProgress Progress { get; set; }
 
     /// <summary>The number of lanes from which a message can be leased now.</summary>
@@ -77,8 +80,8 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     public ulong NextDue => IsReleasing ? _clock : _resting.Min?.Record.RestsUntil ?? 0;
 
     /// <summary>
-    /// Whether held messages are being released into a new round. Nothing is leased meanwhile, because a consumer could add a message for
-    /// the round after it, which would be released too.
+    /// Whether held messages, which were waiting for the crawl's next round, are being released into that round. Nothing is leased
+    /// meanwhile, because a consumer could add a message for the round after it, which would be released too.
     /// </summary>
     private bool IsReleasing => Progress.Releasing > 0;
 
@@ -109,7 +112,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         }
     }
 
-    /// <summary>Whether a group has room for another key.</summary>
+    /// <summary>Whether the lane of a message group can accept another dedupe key, or can be created if it does not exist.</summary>
     public bool Accepts(ulong group) =>
         _byGroup.TryGetValue(group, out var lane)
             ? options.AcceptedMax == 0 || lane.Record.Accepted < options.AcceptedMax
@@ -160,7 +163,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         }
     }
 
-    /// <summary>Counts open messages of a lane that are in the backlog.</summary>
+    /// <summary>Counts messages that were added to a lane's backlog, where they are packed in blocks.</summary>
     public void Pack(int number, uint count)
     {
         var lane = All[number - 1];
@@ -172,7 +175,10 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         }
     }
 
-    /// <summary>If the next message is in the backlog, returns the number of its lane, and the caller must append it. Else 0.</summary>
+    /// <summary>
+    /// If the next message is in the backlog, returns the number of its lane, and the caller must unpack and append the message. Otherwise
+    /// returns 0.
+    /// </summary>
     public int Unpack()
     {
         if (Next is not { Line.First: 0 } lane)
@@ -271,7 +277,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         Spread(lane, pace.Rest, hasEnded: false);
     }
 
-    /// <summary>Adds a lane without messages. Returns false if its group has one.</summary>
+    /// <summary>Adds a lane without messages. Returns false if its message group has a lane already.</summary>
     public bool TryAdd(in LaneRecord record)
     {
         var lane = new Lane(All.Count + 1, messages) { Record = record };

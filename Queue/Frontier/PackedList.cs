@@ -5,8 +5,8 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// A FIFO list of length-prefixed payloads. The newest are in memory (the tail), and the others in blocks. A copy of this struct is a
-/// frozen copy. Invariant: no payload spans two blocks, and the first block has a payload that was not taken.
+/// A FIFO list of length-prefixed payloads. The newest are in memory (the tail), and the others in blocks. Copying this struct is enough to
+/// capture the list for a snapshot. Invariant: no payload spans two blocks, and the first block has a payload that was not taken.
 /// </summary>
 internal struct PackedList
 {
@@ -34,7 +34,7 @@ internal struct PackedList
 
     /// <summary>Appends a payload. Blocks grow with the list, so that its tail and the index of its blocks take similar memory.</summary>
     /// <param name="payload">The payload.</param>
-    /// <param name="cells">Has the tail.</param>
+    /// <param name="cells">Stores the tail.</param>
     /// <param name="store">Stores the blocks.</param>
     /// <param name="blockBytesMax">The size at which blocks stop growing.</param>
     public void Add(ReadOnlySpan<byte> payload, SlabAllocator cells, ReplicatedBlockStore store, int blockBytesMax)
@@ -69,7 +69,9 @@ internal struct PackedList
         return payload;
     }
 
-    /// <summary>The payloads from an index to the end of its block, for <see cref="Next"/>. None must have been taken.</summary>
+    /// <summary>
+    /// The payloads from an index to the end of its block, for <see cref="Next"/>. No payload may have been taken from the list.
+    /// </summary>
     /// <exception cref="IOException">They cannot be read from the disk.</exception>
     public readonly ReadOnlySpan<byte> ReadFrom(uint index, SlabAllocator cells, ReplicatedBlockStore store)
     {
@@ -122,7 +124,9 @@ internal struct PackedList
         return payload;
     }
 
-    /// <summary>Reads the length in front of a payload. Both must fit in so many bytes.</summary>
+    /// <summary>
+    /// Reads the length in front of a payload. The length and the payload must together fit in the given number of bytes.
+    /// </summary>
     private static int LengthOf(ReadOnlySpan<byte> field, int bytesMax) =>
         BinaryPrimitives.TryReadUInt32LittleEndian(field, out var length) && length <= bytesMax - LengthBytes
             ? (int)length

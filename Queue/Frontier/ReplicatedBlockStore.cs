@@ -6,8 +6,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// The blocks of a packed queue, which never change. Each is stored like a message, under the negative number of the queue. So files,
-/// compaction, digests, snapshots and repair treat it like any payload. Invariant: all replicas have the same blocks with the same numbers.
+/// The blocks of a packed queue, which stores many small messages together. A block never changes. Each is stored like a message, under the
+/// negative number of the queue. So files, compaction, digests, snapshots and repair treat it like any payload. Invariant: all replicas
+/// have the same blocks with the same numbers.
 /// </summary>
 internal sealed class ReplicatedBlockStore(int queue, MessageStore messages, PayloadStore payloads, BlockCodec? codec) : IBlockStore
 {

@@ -6,7 +6,8 @@ using Wetware.Queue.Sessions;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Executes commands and writes their replies. A command that a session repeats is not executed again: it gets its first reply.
+/// Executes commands and writes their replies. A command that a client repeats within its command session is not executed again: it gets
+/// its first reply.
 /// </summary>
 /// <remarks>
 /// A session keeps one reply for each of 16 places, and a command's place is its sequence number modulo 16. Command 5 is applied at entry
@@ -28,7 +29,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
 
     /// <summary>Executes a command, or repeats the reply if the session has sent the command before.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="isAwaited">Whether anyone reads the reply. Otherwise, that of a lease can lack its payloads.</param>
+    /// <param name="isAwaited">Whether anyone reads the reply. If nobody does, the reply to a lease command may omit the payloads.</param>
     public void Execute(scoped in CommandReader command, bool isAwaited)
     {
         if (command.Session == 0)
@@ -229,8 +230,8 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     }
 
     /// <summary>
-    /// The number of queue places that stay reserved for the policy and revocation queues. So operators can still lock out a client that
-    /// has taken all other places.
+    /// How many of the allowed queues stay reserved for the policy and revocation queues. So operators can still lock out a client that has
+    /// created all the others.
     /// </summary>
     private int PlacesKeptFrom(ReadOnlySpan<byte> name) => PlaceKept("ww/policy"u8, name) + PlaceKept("ww/revocations"u8, name);
 

@@ -69,7 +69,10 @@ internal readonly ref struct CommandReader
     /// <summary>The undecoded command, for the kinds whose handlers decode it and catch malformed fields themselves.</summary>
     public Wire.Command.Reader Raw => _raw;
 
-    /// <summary>The number of single operations of a transaction, up to their limit; 0 for other commands.</summary>
+    /// <summary>
+    /// The number of operations in a transaction, up to their limit, where a batched operation counts once for each of its messages; 0 for
+    /// other commands.
+    /// </summary>
     public int CountOperations(bool hasRuns)
     {
         var count = Math.Min(Operations.Count, QueueLimits.OperationsMax);

@@ -1,7 +1,8 @@
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Divides one command's budget of due work (a step) among the queues that have some, so that the backlog of one does not delay the others.
+/// Divides a step, which is one command's budget for due work such as expiries, among the queues that have some, so that the backlog of one
+/// does not delay the others.
 /// </summary>
 internal static class FairShare
 {
@@ -10,7 +11,7 @@ internal static class FairShare
     /// <param name="queues">The queues, in the same order on all replicas.</param>
     /// <param name="step">The items of the step.</param>
     /// <param name="hasWork">Whether a queue has work.</param>
-    /// <param name="work">Does about so many items of a queue's work, and returns how many it has done.</param>
+    /// <param name="work">Does about the given number of items of a queue's work, and returns how many it has done.</param>
     public static void Run(
         QueueState state,
         IReadOnlyList<LiveQueue> queues,

@@ -14,7 +14,8 @@ internal sealed class IdempotencyRecords(QueueState state)
     /// <summary>Returns Ok if the command is to be executed.</summary>
     public QueueStatus Check(scoped in CommandReader command, Idempotency key)
     {
-        // A lease needs a session here. Only then does its reply omit the payloads, which must not go into the record.
+        // A lease command with an idempotency key needs a command session. Only then does its reply omit the payloads, which must not go
+        // into the record.
         var isSupported = Idempotency.Supports(command.Kind, state.Level) && (command.Kind != CommandKind.Lease || command.Session != 0);
         if (!isSupported || !key.Key.Span.StartsWith(QueueLimits.IdempotencyKeys))
         {

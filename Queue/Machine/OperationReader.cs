@@ -16,7 +16,9 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public bool IsAckRange => raw.Which == Wire.Operation.Which.AckRange;
 
-    /// <summary>The number of single operations that it stands for.</summary>
+    /// <summary>
+    /// The number of single operations that it stands for: more than one for a run (many enqueues in one operation) or a range of acks.
+    /// </summary>
     public int Count =>
         IsRun ? raw.Run.Count
         : IsAckRange ? raw.AckRange.Count
@@ -65,7 +67,7 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public bool GivesBack => raw.Nack.GivesBack;
 
-    /// <summary>The error of a nack.</summary>
+    /// <summary>The error text of a nack (a negative acknowledgement, which gives a leased message back).</summary>
     public ReadOnlySpan<byte> Error => raw.Nack.Error.Utf8;
 
     public bool HasKey => raw.Enqueue.HasKey;

@@ -10,7 +10,9 @@ namespace Wetware.Queue.Machine;
 /// </summary>
 internal static class Prefetcher
 {
-    /// <summary>Compacts chunks that are nearly due and already fetched, so that no command has to wait for the disk to do it.</summary>
+    /// <summary>
+    /// Compacts payload chunks that will soon need it and are already fetched, so that no command has to wait for the disk to do it.
+    /// </summary>
     public static void CompactEarly(QueueState state)
     {
         state.Cold.CompactEarly();
@@ -45,7 +47,9 @@ internal static class Prefetcher
         }
     }
 
-    /// <summary>Prefetches the leaves of the keys that a command names, expires or flushes, and the blocks of its dedupe keys.</summary>
+    /// <summary>
+    /// Prefetches the key-tree leaves with the keys that a command names, expires or flushes, and the blocks of its dedupe keys.
+    /// </summary>
     /// <exception cref="DecodeException">An operation is malformed.</exception>
     public static void RequestKeys(QueueState state, ulong time, scoped in CommandReader command)
     {

@@ -3,11 +3,14 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Machine;
 
-/// <summary>Removes the messages that the options of their queue do not keep: too old, or beyond its limits.</summary>
+/// <summary>
+/// Removes the messages that their queue's retention options no longer allow, because they are too old or exceed its limits.
+/// </summary>
 internal static class Retention
 {
     /// <summary>
-    /// Removes excess messages after a command: at most <c>step</c> from cluster level 2 on, and as many as one purge at level 1.
+    /// Removes excess messages after a command. From cluster level 2 on, it removes at most <c>step</c>. At level 1, it removes as many as
+    /// one purge command does.
     /// </summary>
     public static void Run(QueueState state, int step)
     {
@@ -114,8 +117,8 @@ internal static class Retention
         queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 } && FirstDue(state, queue) <= state.Clock;
 
     /// <summary>
-    /// When the oldest messages of a queue become too old. During its grace period, a gap between commands does not count towards their
-    /// age.
+    /// When the oldest messages of a queue become too old. During its grace period, a gap (a long time without commands) does not count
+    /// towards their age.
     /// </summary>
     private static ulong FirstDue(QueueState state, LiveQueue queue) =>
         queue.Timeline.FirstEnd

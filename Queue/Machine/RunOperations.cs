@@ -6,13 +6,14 @@ namespace Wetware.Queue.Machine;
 
 /// <summary>
 /// Checks and performs the batched operations of a transaction: runs (many enqueues in one operation) and ranges of acks. Each has the same
-/// effect as its single operations. A plain queue takes a run as a whole, and any other takes one message after another.
+/// effect as its single operations. A plain queue (without deduplication, lanes, packing or a limit on accepted messages) takes a run as a
+/// whole, and any other takes one message after another.
 /// </summary>
 internal sealed class RunOperations(QueueState state, Transaction transaction)
 {
     /// <param name="id">The queue.</param>
     /// <param name="run">The messages.</param>
-    /// <param name="place">Counts the single operations that have passed.</param>
+    /// <param name="place">Counts the single operations that have passed their checks.</param>
     /// <param name="beyond">
     /// The position of the first message beyond the queue's lifetime limit on accepted messages; null for none.
     /// </param>

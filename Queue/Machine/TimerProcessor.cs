@@ -3,13 +3,14 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Processes the timers that are due: ends leases, delays and the rests of lanes, and removes expired messages and keys. At level 1, a
-/// command does all of it. From level 2 on, a command does one step, and the rest is overdue until later commands have done it. The leader
-/// sends ticks for that. A step depends only on the replicated state.
+/// Processes the timers that are due: ends leases, delays and the pauses of lanes (rate-limited sub-queues), and removes expired messages
+/// and keys. At cluster level 1, a command does all of it. From level 2 on, a command does one step (a limited number of items), and the
+/// rest is overdue until later commands have done it. The leader proposes ticks, which are otherwise empty commands, for that. A step
+/// depends only on the replicated state.
 /// </summary>
 /// <remarks>
 /// A million leases expire in the same millisecond. Ending them all would block the Raft loop for so long that the leader could lose its
-/// office. The limit counts items and not time, because every replica must stop at the same item.
+/// leadership. The limit counts items and not time, because every replica must stop at the same item.
 /// </remarks>
 internal static class TimerProcessor
 {
@@ -62,7 +63,8 @@ internal static class TimerProcessor
     }
 
     /// <summary>
-    /// Calls <see cref="CatchUp"/> for one item, once for each message of a run. So a run has the same effect as its single enqueues.
+    /// Calls <see cref="CatchUp"/> for one item, once for each message of a run (many enqueues in one operation). So a run has the same
+    /// effect as its single enqueues.
     /// </summary>
     public static void CatchUpEach(QueueState state, LiveQueue queue, int messages)
     {

@@ -20,11 +20,12 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     private readonly KeyOperations _keys = new(state, KeyLimits.Account);
 
     /// <summary>
-    /// Whether the transaction uses a client's key that is bound to no queue, and so would stay in this group after a split.
+    /// Whether the transaction uses a client's key that is bound to no queue, and so would stay in this Raft group when a split moves
+    /// queues to another one.
     /// </summary>
     private bool _hasKeys;
 
-    /// <summary>Performs all operations, or none. Then the reply names the one that failed.</summary>
+    /// <summary>Performs all operations, or none. If none is performed, the reply names the one that failed.</summary>
     /// <param name="operations">The operations.</param>
     /// <param name="account">The account that gave the command; 0 for the cluster itself.</param>
     public void Transact(StructListReader<Wire.Operation.Reader> operations, uint account)
@@ -38,7 +39,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             return;
         }
 
-        // The second pass reads the same as the first, so it cannot exceed the read limit of the message.
+        // The second pass reads the same bytes as the first, so with a fresh budget it cannot exceed the read limit of the message.
         incoming.ResetBudget();
         reply.BeginOutcomes(operations.Count, state.Clock);
         for (var i = 0; i < operations.Count; i++)
@@ -118,7 +119,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     }
 
     /// <param name="operation">The operation.</param>
-    /// <param name="place">Counts the single operations that have passed.</param>
+    /// <param name="place">Counts the single operations that have passed their checks.</param>
     /// <param name="beyond">
     /// The position of its first message beyond the queue's lifetime limit on accepted messages; null for none.
     /// </param>
@@ -196,8 +197,8 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     }
 
     /// <summary>
-    /// Whether a key would register a queue of another group under the name of a queue in this one. The expectation that the key is absent
-    /// then fails, so one transaction decides whether the name is free.
+    /// Whether a key would register a queue of another Raft group under the name of a queue in this one. The expectation that the key is
+    /// absent then fails, so one transaction decides whether the name is free.
     /// </summary>
     private bool IsNameTaken(ReadOnlySpan<byte> key) =>
         state.Level >= FeatureLevel.IdempotencyInAllGroups

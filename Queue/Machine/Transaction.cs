@@ -9,7 +9,7 @@ namespace Wetware.Queue.Machine;
 /// <summary>
 /// An atomic change to several queues, in two passes over the same operations. The first pass calls a Check method for each operation, and
 /// then <see cref="CheckRoom"/>. If all return Ok, the second pass performs the operations in the same order. The first pass changes
-/// nothing, except that it can do overdue work.
+/// nothing, except that it can run overdue timers.
 /// </summary>
 /// <remarks>
 /// There is no undo, so the second pass must not fail. A transaction acks offset 7 twice. Each ack is valid alone, but the second would
@@ -131,7 +131,10 @@ internal sealed class Transaction(QueueState state)
         return QueueStatus.Ok;
     }
 
-    /// <summary>Checks a whole run at once, if its queue <see cref="LiveQueue.IsPlain"/> and no message breaks a limit.</summary>
+    /// <summary>
+    /// Checks a whole run (many enqueues in one operation) at once, if its queue <see cref="LiveQueue.IsPlain"/> and no message breaks a
+    /// limit.
+    /// </summary>
     /// <returns>False if the run was not checked. Then each message needs its own <see cref="CheckEnqueue"/>.</returns>
     public bool TryCheckRun(QueueId id, in RunReader run)
     {
@@ -160,7 +163,7 @@ internal sealed class Transaction(QueueState state)
     public QueueStatus CheckKeep(QueueId id, LeaseToken token, ulong milliseconds) =>
         milliseconds > QueueLimits.TimeToLiveMillisecondsMax ? QueueStatus.Malformed : CheckLease(id, token, leaves: false);
 
-    /// <summary>Checks a revival or a drop.</summary>
+    /// <summary>Checks an operation that revives or drops a dead message.</summary>
     public QueueStatus CheckDead(QueueId id, ulong offset, bool leaves)
     {
         if (state.Queues.Find(id) is not { } queue)
@@ -173,7 +176,7 @@ internal sealed class Transaction(QueueState state)
     }
 
     /// <summary>Checks the limits on messages and bytes after all operations, which includes what they remove.</summary>
-    /// <param name="keyBytes">The bytes that operations on keys add to the leaves.</param>
+    /// <param name="keyBytes">The bytes that operations on keys add to the leaves of the key tree.</param>
     /// <param name="largeValueBytes">The bytes that they add to the payloads.</param>
     public QueueStatus CheckRoom(long keyBytes, long largeValueBytes)
     {

@@ -10,8 +10,8 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Executes the steps of a split, which moves queues to another group. The source queue goes from serving to leaving, and its copy from
-/// arriving to serving. Each step requires a certain phase, so a late step changes nothing.
+/// Executes the steps of a split, which moves queues to another Raft group. The source queue goes from serving to leaving, and its copy
+/// from arriving to serving. Each step requires a certain phase, so a late step changes nothing.
 /// </summary>
 /// <remarks>
 /// Node 1 copies queue 5, and stalls with a step in flight which says that offset 7 is ready. Node 2 takes over, completes the copy and
@@ -96,7 +96,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             case TransferStep.Release:
                 return Delete(queue, QueuePhase.Leaving, QueueLimits.PurgeCountMax);
             case TransferStep.Discard:
-                // In this step, From holds a revision of keys, which this group must not fall behind.
+                // In this step, From holds a key revision. This Raft group's revision must not be lower than it.
                 if (state.Level >= Protocol.FeatureLevel.RevisionGaps && wire.From > state.Keys.Revision)
                 {
                     Require(wire.From < long.MaxValue);
@@ -154,7 +154,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         return QueueStatus.Ok;
     }
 
-    /// <returns>False if the step must be repeated, because it has more copies to remove.</returns>
+    /// <returns>False if the step must be repeated, because it has more copied messages to remove.</returns>
     private bool AddMessages(LiveQueue queue, SnapshotReader reader, Wire.Transfer.Reader wire, bool isFinal)
     {
         var (oldest, until, count) = (reader.UInt64(), reader.UInt64(), reader.Count(Limits.TransferCountMax, SavedMessageFormat.BytesMin));

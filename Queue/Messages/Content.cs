@@ -46,7 +46,10 @@ internal ref struct Content
         return scratch.AsSpan(0, length);
     }
 
-    /// <summary>Zeros that are as long as the headers and the payload of a damaged message, as far as its remains tell.</summary>
+    /// <summary>
+    /// Zero-filled stand-ins for the headers and the payload of a damaged message. Their lengths are taken from the damaged bytes, as far
+    /// as possible.
+    /// </summary>
     public static Content Blank(ReadOnlySpan<byte> remains, bool hasHeaders)
     {
         if (!hasHeaders || remains.Length <= LengthBytes)

@@ -3,7 +3,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Messages;
 
-/// <summary>Where and why a message has died: the replicated form of a <see cref="DeadLetter"/>. Its arrays never change.</summary>
+/// <summary>
+/// Where and why a message has died (used up its attempts): the replicated form of a <see cref="DeadLetter"/>. Its arrays never change.
+/// </summary>
 /// <param name="Source">The name of its source queue.</param>
 /// <param name="Offset">Its offset there.</param>
 /// <param name="Attempts">The number of its attempts.</param>

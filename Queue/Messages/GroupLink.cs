@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Queue.Messages;
 
-/// <summary>The group of a message, in twelve bytes.</summary>
+/// <summary>The message group of a message, with its link in the table of groups, in twelve bytes.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = sizeof(int))]
 internal struct GroupLink
 {

@@ -6,8 +6,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// Finds messages by their group. The buckets are chains through the messages, and are split and joined one at a time (linear hashing).
-/// So an entry takes less than three bytes, and no command waits for all entries to move. No reply depends on the order in a bucket.
+/// A hash table that finds messages by their message group. The buckets are chains through the messages, and are split and joined one at a
+/// time (linear hashing). So an entry takes less than three bytes, and no command waits for all entries to move. No reply depends on the
+/// order in a bucket.
 /// </summary>
 /// <param name="messages">All messages.</param>
 internal sealed class GroupTable(MessageStore messages)
@@ -17,7 +18,9 @@ internal sealed class GroupTable(MessageStore messages)
     private readonly SlotList _buckets = new();
     private int _count;
 
-    /// <summary>The slot of a message of a group that waits, or of one that does not; 0 if there is none.</summary>
+    /// <summary>
+    /// The slot (the number in the message store) of a group's message that is waiting, or of one that is not; 0 if there is none.
+    /// </summary>
     public int Find(ulong group, bool isWaiting)
     {
         var slot = _count == 0 ? 0 : BucketOf(group);

@@ -3,14 +3,15 @@ using Wetware.Core;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// The ranges of the message index that have not changed since a snapshot stored them as parts. The next snapshot refers to these, so it
-/// costs what has changed. Not replicated. Invariant: no message of a listed range has changed, left or moved since its part was written.
+/// The ranges of the message index that have not changed since a snapshot stored them as parts (separate files). The next snapshot refers
+/// to those files, so it writes only what has changed. Not replicated. Invariant: no message of a listed range has changed, left or moved
+/// since its part was written.
 /// </summary>
 /// <remarks>
 /// A snapshot is written while commands continue. If it captures range 5, and a lease changes that range before the snapshot has ended,
 /// the new part is right for the snapshot but not for the state. So <see cref="Release"/> drops it.
 /// </remarks>
-/// <param name="offsetsLog">The base 2 logarithm of the offsets in a range.</param>
+/// <param name="offsetsLog">The base 2 logarithm of the number of offsets in a range.</param>
 internal sealed class IndexParts(int offsetsLog) : IDisposable
 {
     private readonly Dictionary<IndexRange, IndexPart> _parts = [];
@@ -42,7 +43,7 @@ internal sealed class IndexParts(int offsetsLog) : IDisposable
         Count += part.Count;
     }
 
-    /// <summary>Called before the first change of a page since the last freeze or load.</summary>
+    /// <summary>Called before the first change of a page since the last snapshot was captured or loaded.</summary>
     public void Change(int queue, ulong offset)
     {
         var range = RangeOf(queue, offset);
@@ -103,7 +104,7 @@ internal sealed class IndexParts(int offsetsLog) : IDisposable
     }
 
     /// <summary>The parts as they were at a freeze.</summary>
-    /// <param name="OffsetsLog">The base 2 logarithm of the offsets in a range.</param>
+    /// <param name="OffsetsLog">The base 2 logarithm of the number of offsets in a range.</param>
     /// <param name="Stored">The parts.</param>
     internal sealed record Frozen(int OffsetsLog, Dictionary<IndexRange, IndexPart> Stored)
     {

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// The groups of a queue. One message of a group leads: it is ready, delayed or leased. The others wait in a ring through their slots, so
-/// that the messages of a group are processed one after another.
-/// Invariant: the table has the message that leads each group, and the first one that waits.
+/// The message groups of a queue. One message of a group leads: it is ready, delayed or leased. The others wait in a circular linked list,
+/// so that the messages of a group are processed one after another. Invariant: the table has the message that leads each group, and the
+/// first one that waits.
 /// </summary>
 /// <param name="messages">All messages.</param>
 internal sealed class MessageGroups(MessageStore messages)

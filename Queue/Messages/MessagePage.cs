@@ -8,15 +8,15 @@ namespace Wetware.Queue.Messages;
 
 /// <summary>
 /// The messages at consecutive offsets of a queue. The fields that most messages lack are in columns, which exist once a message of the
-/// page needs them. A page that has few left takes less memory.
-/// Invariant: the places of removed messages are cleared.
+/// page needs them. A page that has few messages left takes less memory. A place is the entry for one offset. Invariant: the places of
+/// removed messages are cleared.
 /// </summary>
 internal sealed class MessagePage
 {
     public const int Length = 1 << LengthLog;
     public const int LengthLog = 8;
 
-    /// <summary>A closed page is compacted into smaller arrays when less than one in so many of its places is used.</summary>
+    /// <summary>A closed page is compacted into smaller arrays when less than one in this many of its places is used.</summary>
     private const int ThinPart = 8;
 
     /// <summary>Bytes of this object, of the heads of its arrays, and of the references to it.</summary>
@@ -43,7 +43,7 @@ internal sealed class MessagePage
     /// <summary>For a compacted page: the position in the arrays for each index. Null for a full-size page.</summary>
     private byte[]? _places;
 
-    /// <summary>No message is before this index.</summary>
+    /// <summary>A lower bound: the page has no message before this index.</summary>
     private int _least;
 
     public int Epoch { get; private set; }
@@ -58,7 +58,7 @@ internal sealed class MessagePage
     /// <summary>Bytes of memory.</summary>
     public int Bytes { get; private set; } = OverheadBytes + (Length * Unsafe.SizeOf<Message>());
 
-    /// <summary>Whether later messages of the queue have another page.</summary>
+    /// <summary>Whether the page takes no more messages, because later messages of the queue are on another page.</summary>
     public bool IsClosed { get; set; }
 
     /// <summary>Whether the page has its full size, so that it can be reused once it is empty.</summary>
@@ -112,7 +112,7 @@ internal sealed class MessagePage
         return DeliveryCount.Unpack((ushort)low | (high << 16), packed);
     }
 
-    /// <summary>When a message changes with time; 0 for never.</summary>
+    /// <summary>When the message's lease or delay ends, or when it expires; 0 for never.</summary>
     public ulong DueOf(int index) => this[index].HasOrder ? ExpiryOf(index) : this[index].Deadline;
 
     public Delivery DeliveryOf(int index) => new(DueOf(index), ExpiryOf(index), ReadLink(index).Group, TriesOf(index));
@@ -187,7 +187,7 @@ internal sealed class MessagePage
         return image.Length - Write(Write(Write(rest, _links), _tries), _manyTries).Length;
     }
 
-    /// <summary>Fills an empty page from an image.</summary>
+    /// <summary>Fills an empty page from the bytes that Save wrote.</summary>
     public void Load(ColdPage page, ReadOnlySpan<byte> image, int epoch)
     {
         Begin(page.Queue, page.First, epoch);

@@ -5,7 +5,7 @@ namespace Wetware.Queue.Messages;
 
 /// <summary>
 /// Swaps pages of messages out to the <see cref="ColdStore"/> and back in. A page counts as used when it is closed, loaded or made smaller.
-/// Invariant: a page is either in memory or on disk, and is listed only while it is in memory.
+/// Invariant: a page is either in memory or on disk, and is in the LRU list only while it is in memory.
 /// </summary>
 /// <param name="cold">Stores the evicted pages.</param>
 /// <param name="bytesMax">Returns the memory that the listed pages can take.</param>
@@ -18,10 +18,12 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
     /// <summary>The number of pages on disk.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The number of the page to evict next; 0 if the listed ones fit.</summary>
+    /// <summary>The number of the page to evict next; 0 if the pages in the LRU list fit in memory.</summary>
     public int Victim => _pages.Bytes > 0 && _pages.Bytes > bytesMax() ? _pages.Oldest : 0;
 
-    /// <summary>Lists a page as the most recently used. The last page of a queue and those of blocks are never evicted.</summary>
+    /// <summary>
+    /// Lists a page as the most recently used. The last page of a queue and the pages that index a packed queue's blocks are never evicted.
+    /// </summary>
     public void Offer(int number, MessagePage page)
     {
         Withdraw(page);
@@ -33,7 +35,7 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
 
     public void Withdraw(MessagePage page) => _pages.Remove(ref page.LruHandle);
 
-    /// <summary>Takes a page off the list, and stores a copy of it unless it must stay in memory. Returns whether it has.</summary>
+    /// <summary>Takes a page off the list, and stores a copy of it unless it must stay in memory. Returns whether it was stored.</summary>
     public bool TryEvict(int number, MessagePage page)
     {
         Withdraw(page);
@@ -71,8 +73,8 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
     public void Release() => _cold.Release();
 
     /// <summary>
-    /// Whether a page must stay in memory. Timers and groups access their messages at random, so pages with such messages stay, unless they
-    /// are mostly empty.
+    /// Whether a page must stay in memory. Timers and message groups access their messages at random, so pages with such messages stay,
+    /// unless they are mostly empty.
     /// </summary>
     private static bool IsPinned(MessagePage page)
     {

@@ -7,8 +7,8 @@ namespace Wetware.Queue.Messages;
 
 /// <summary>
 /// All live messages, in pages of consecutive offsets of a queue. The slot of a message is the number of its page and its place there. Slot
-/// 0 is never used, so that 0 means no message. Slots are not replicated state.
-/// Invariant: <see cref="HashSum"/> is the sum of the hashes of all messages, except while one is changed.
+/// 0 is never used, so that 0 means no message. Slots are not replicated state. Invariant: <see cref="HashSum"/> is the sum of the hashes
+/// of all messages, except while one is changed. It is part of the digest (the hash of the replicated state).
 /// </summary>
 /// <param name="cache">Moves pages to the disk. Any method can read one from there, and throw an <see cref="IOException"/>.</param>
 /// <param name="parts">Is told which pages change, so that the next snapshot writes only those.</param>
@@ -21,7 +21,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     private readonly Stack<MessagePage> _spare = new();
     private readonly Stack<int> _free = new();
 
-    // A second table of the same pages, which can be frozen without a full copy. _pages is faster to read.
+    // A second table of the same pages, which can be frozen (captured for a snapshot) without a full copy. _pages is faster to read.
     private readonly PagedArray<MessagePage?> _freezable = new(0);
     private MessagePage?[] _pages = new MessagePage?[16];
     private int _lastPage;
@@ -86,7 +86,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         return number;
     }
 
-    /// <summary>Called when the later messages of the queue have another page.</summary>
+    /// <summary>Marks a page as closed: later messages of the queue go to another page.</summary>
     public void ClosePage(int number)
     {
         (Own(number).IsClosed, _unswept) = (true, _lastPage);
@@ -144,7 +144,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     public int FindFrom(int page, int index) =>
         Page(page).FindFrom(index) is >= 0 and var found ? (page << MessagePage.LengthLog) | found : 0;
 
-    /// <summary>The number of a message's group; 0 for none.</summary>
+    /// <summary>The number of the message group that a message belongs to; 0 for none.</summary>
     public ulong GroupOf(int slot) => ReadLink(slot).Group;
 
     public GroupLink ReadLink(int slot) => PageOf(slot).ReadLink(slot & IndexMask);
@@ -152,7 +152,10 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// <summary>The group of a message that has one. The reference is valid until the next freeze or removal.</summary>
     public ref GroupLink Link(int slot) => ref Own(slot >> MessagePage.LengthLog).Link(slot & IndexMask);
 
-    /// <summary>When a message changes with time; 0 for never. Otherwise it has a timer, if its queue is in service.</summary>
+    /// <summary>
+    /// When the message's lease or delay ends, or when it expires; 0 for never. If it is not 0, the message has a timer, unless its queue
+    /// is being moved to another Raft group.
+    /// </summary>
     public ulong DueOf(int slot) => PageOf(slot).DueOf(slot & IndexMask);
 
     public DeliveryCount TriesOf(int slot) => PageOf(slot).TriesOf(slot & IndexMask);
@@ -185,8 +188,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     }
 
     /// <summary>
-    /// Moves some pages to the disk, and closes the gaps of some if the messages take more memory than they should. References become
-    /// invalid.
+    /// Moves some pages to the disk, and compacts some if the messages take more memory than they should. References become invalid.
     /// </summary>
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
@@ -234,7 +236,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         }
     }
 
-    /// <summary>Releases the empty pages that wait for the next messages.</summary>
+    /// <summary>Releases the empty pages that were kept for reuse.</summary>
     public void Trim() => _spare.Clear();
 
     /// <summary>Takes a message out of the digest before it is changed.</summary>

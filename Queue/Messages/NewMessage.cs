@@ -10,19 +10,19 @@ internal readonly ref struct NewMessage
 
     public int Priority { get; init; }
 
-    /// <summary>The number of its group; 0 for none.</summary>
+    /// <summary>The number of its message group; 0 for none.</summary>
     public ulong Group { get; init; }
 
     /// <summary>Milliseconds until it is ready; 0 if it has a group.</summary>
     public ulong Delay { get; init; }
 
-    /// <summary>Whether the delay stands for a date.</summary>
+    /// <summary>Whether the delay was computed from a date, so that a change of the date moves it.</summary>
     public bool IsDated { get; init; }
 
     /// <summary>Milliseconds until it is removed, unless it is leased or dead then; 0 for never.</summary>
     public ulong TimeToLive { get; init; }
 
-    /// <summary>Whether the message belongs to the next round of a packed queue with lanes.</summary>
+    /// <summary>Whether the message is held back until the next round of a crawl. Only for a packed queue with lanes.</summary>
     public bool IsHeld { get; init; }
 
     /// <summary>Bytes that the queue stores.</summary>

@@ -37,7 +37,7 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
     /// <summary>The first offset of the oldest message's page, or <paramref name="next"/> if the queue is empty.</summary>
     public ulong Oldest(ulong next) => _pages == 0 || PageAt(_firstPage) == 0 ? next : _firstPage * PageLength;
 
-    /// <summary>The slot of the message at <paramref name="offset"/>, or 0.</summary>
+    /// <summary>The slot (the number in the message store) of the message at <paramref name="offset"/>, or 0.</summary>
     public int Find(ulong offset)
     {
         var number = offset / PageLength;
@@ -65,7 +65,7 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
     /// <summary>The slot of the message after another one, or 0.</summary>
     public int After(int slot) => FindFrom(messages.OffsetOf(slot) + 1);
 
-    /// <summary>Estimates the bytes of memory that the pages take, from at most so many of them.</summary>
+    /// <summary>Estimates the bytes of memory that the pages take, from a sample of at most the given number of pages.</summary>
     public long Measure(ulong samplesMax)
     {
         var (step, bytes) = (1 + ((ulong)_pages / samplesMax), 0L);

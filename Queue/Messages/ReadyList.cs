@@ -5,8 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// The ready messages of a queue in the order in which they are leased: a linked list through their slots for each priority.
-/// Invariant: a bit of the mask is set if and only if the list of its priority has a message.
+/// The ready messages of a queue in the order in which they are leased: a linked list through their slots (their numbers in the message
+/// store) for each priority. Invariant: a bit of the mask is set if and only if the list of its priority has a message.
 /// </summary>
 /// <param name="messages">All messages.</param>
 /// <param name="prefersReturned">Whether messages that were leased before come first, whatever their priority.</param>
@@ -38,7 +38,9 @@ internal sealed class ReadyList(MessageStore messages, bool prefersReturned = fa
         last = slot;
     }
 
-    /// <summary>Appends messages of one priority that are in consecutive slots, to a list that prefers none.</summary>
+    /// <summary>
+    /// Appends messages of one priority that are in consecutive slots, to a list that does not put returned messages first.
+    /// </summary>
     public void Append(int slot, Span<Message> range)
     {
         Invariant.Check(!prefersReturned);

@@ -2,7 +2,9 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Messages;
 
-/// <summary>A list of slots whose memory follows its length in both directions. Invariant: at most one page is unused.</summary>
+/// <summary>
+/// A list of message slots that allocates memory as it grows and releases it as it shrinks. Invariant: at most one page is unused.
+/// </summary>
 internal sealed class SlotList
 {
     public const int PageLength = 1 << PageLog;

@@ -25,7 +25,7 @@ internal sealed class Timeline
     /// <summary>The spans, the oldest first.</summary>
     public IReadOnlyList<Span> Spans => _spans;
 
-    /// <summary>A part of the digest.</summary>
+    /// <summary>This object's contribution to the digest (the hash of the replicated state).</summary>
     public ulong Hash => _spans.Count == 0 ? 0 : StateHash.Mix(_hashSum, _spans[^1].Hash);
 
     /// <summary>When the first span ended; 0 if there is none.</summary>
@@ -93,7 +93,8 @@ internal sealed class Timeline
         var copy = new Timeline();
         foreach (var span in _spans)
         {
-            // A queue that a split has brought can have messages from within the gap.
+            // A queue that a split has moved here from another Raft group can have messages that were published while this group had no
+            // commands.
             if (span.First < before && span.Last + milliseconds >= before)
             {
                 return this;

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// The messages of a queue that change with time, ordered by time and offset. So messages expire in the same order on every replica,
-/// although their slots differ.
-/// Invariant: each message in the heap has its position in the heap.
+/// The messages of a queue that have a timer (for a lease, a delay or an expiry), ordered by time and offset. So messages expire in the
+/// same order on every replica, although their slots (their numbers in the message store) differ. Invariant: each message in the heap
+/// stores its own position in the heap.
 /// </summary>
 internal sealed class TimerHeap(MessageStore messages)
 {

@@ -4,12 +4,13 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Repair;
 
 /// <summary>
-/// Finds the payloads of suspect chunks, and moves those that are readable out of damaged files. It goes through the indexes, because
-/// the headers in a damaged file cannot be trusted. It works in bounded steps, between which commands are applied.
+/// Finds the payloads in chunks (units of storage) that are suspected of damage, and moves those that are readable out of damaged files. It
+/// goes through the indexes, because the headers in a damaged file cannot be trusted. It works in bounded steps, between which commands are
+/// applied.
 /// </summary>
 internal sealed class DamageSearch(QueueState state)
 {
-    /// <summary>Messages and keys that a step passes, in about a millisecond.</summary>
+    /// <summary>The work that one step does, counted in messages and keys visited: about a millisecond.</summary>
     private const int EffortMax = 16 << 10;
 
     /// <summary>The effort of one read from the disk. Each <see cref="BytesPerEffort"/> bytes add one more.</summary>
@@ -17,7 +18,8 @@ internal sealed class DamageSearch(QueueState state)
     private const int BytesPerEffort = 256;
 
     /// <summary>
-    /// The queue numbers that are still to be searched; negative for blocks, and 0 for values. The first is being searched.
+    /// The queue numbers that are still to be searched; negative for the blocks of a packed queue, and 0 for the values of keys. The first
+    /// is being searched.
     /// </summary>
     private readonly Queue<int> _queues = new();
     private ulong _offset;
@@ -108,7 +110,7 @@ internal sealed class DamageSearch(QueueState state)
 
             if (IsSearched(entry.Record.Large))
             {
-                // A move changes the leaf, so the search enters it again at the next possible key.
+                // Moving the value changes its leaf of the key tree, so the search starts again at the next possible key.
                 _key = [.. entry.Key, 0];
                 Rescue(PayloadOwner.Of(state, entry));
                 return false;

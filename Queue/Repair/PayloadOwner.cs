@@ -49,7 +49,8 @@ internal sealed class PayloadOwner
     }
 
     /// <summary>
-    /// Gives a message whose bytes were copied from a damaged one the hash of the original. So the digest is that of the other replicas.
+    /// Gives a message whose bytes were copied from a damaged one the hash of the original. So this replica's digest (the hash of its
+    /// replicated state) stays equal to that of the others.
     /// </summary>
     public static void InheritDamage(QueueState state, int slot, uint hash)
     {

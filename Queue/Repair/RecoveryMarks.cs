@@ -6,12 +6,14 @@ namespace Wetware.Queue.Repair;
 /// <summary>Lets clients notice that a state may lack acknowledged commands. Only for the first replica after a restore or a recovery.</summary>
 internal static class RecoveryMarks
 {
-    /// <summary>Counts the recovery in each queue.</summary>
+    /// <summary>
+    /// Increments each queue's count of recoveries, and records from which offset on messages may reuse the offsets of lost ones.
+    /// </summary>
     public static void MarkQueues(QueueState state)
     {
         foreach (var queue in state.Queues.All)
         {
-            // A copy that a split is still filling has had no client.
+            // No client has used a queue that a split is still copying from another Raft group.
             if (state.Level >= Protocol.FeatureLevel.GroupRecovery && queue.Phase != QueuePhase.Arriving)
             {
                 queue.Recovery = new(queue.Recovery.Count + 1, queue.Accepted);

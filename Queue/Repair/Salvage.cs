@@ -39,7 +39,9 @@ internal static class Salvage
             );
     }
 
-    /// <summary>Empties only the packed queues with a damaged block that a command could read.</summary>
+    /// <summary>
+    /// Empties only the packed queues (which store many small messages together in blocks) with a damaged block that a command could read.
+    /// </summary>
     public static Dictionary<string, ulong> DropBlocks(QueueState state, PayloadRepair repair, bool keepsMissing)
     {
         repair.SearchAll();

@@ -4,21 +4,23 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Sessions;
 
 /// <summary>
-/// A command session. It stores the latest reply for each place of its window. The place of a sequence number is its remainder by the
-/// window size. So a client with at most a window of commands in flight can repeat each of them.
+/// A command session, which lets a client retry commands without applying them twice. It stores the latest reply for each place of its
+/// window. The place of a sequence number is its remainder by the window size. So a client with at most a window of commands in flight can
+/// repeat each of them.
 /// </summary>
 internal sealed class CommandSession(ulong id, uint account)
 {
     public readonly ulong Id = id;
 
-    /// <summary>Who opened it; 0 for the cluster itself.</summary>
+    /// <summary>The account that opened the session; 0 for the cluster itself.</summary>
     public readonly uint Account = account;
     public ulong[] Sequences = new ulong[QueueLimits.SessionWindow];
     public Block[] Replies = new Block[QueueLimits.SessionWindow];
     public readonly ulong[] ReplyHashes = new ulong[QueueLimits.SessionWindow];
 
     /// <summary>
-    /// The epoch in which <see cref="Sequences"/> and <see cref="Replies"/> were allocated. It tells whether a frozen copy shares them.
+    /// The copy-on-write epoch in which <see cref="Sequences"/> and <see cref="Replies"/> were allocated. It tells whether a copy that was
+    /// captured for a snapshot shares them.
     /// </summary>
     public int Epoch = 1;
 
@@ -29,7 +31,7 @@ internal sealed class CommandSession(ulong id, uint account)
     /// <summary>The session's node in the LRU list of sessions. It is reused, so that a command allocates nothing.</summary>
     public LinkedListNode<CommandSession> Node => field ??= new(this);
 
-    /// <summary>Updates the session's part of the digest and returns the change of the digest.</summary>
+    /// <summary>Updates the session's part of the digest (the hash of the replicated state) and returns the change of the digest.</summary>
     public ulong Seal()
     {
         var hash = StateHash.Mix(Id, LastUsed ^ ((ulong)Account << 32));

@@ -2,7 +2,9 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Sessions;
 
-/// <summary>A copy of a session. The session replaces its arrays before it changes them.</summary>
+/// <summary>
+/// A copy of a command session for a snapshot. It can share the session's arrays, because the session replaces them before it changes them.
+/// </summary>
 internal readonly struct FrozenSession(CommandSession session)
 {
     public readonly ulong Id = session.Id;

@@ -2,7 +2,7 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Sessions;
 
-/// <summary>A copy of the sessions that any thread can read until it is released.</summary>
+/// <summary>A copy of the command sessions that any thread can read until it is released.</summary>
 internal sealed class FrozenSessions(SessionTable sessions, Arena replies)
 {
     public readonly ulong NextId = sessions.NextId;

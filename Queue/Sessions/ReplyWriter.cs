@@ -7,8 +7,8 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Sessions;
 
 /// <summary>
-/// Builds the machine's replies one after another in the same memory. Sessions store replies as replicated state, so a reply must have the
-/// same encoding on every replica. Therefore each reply has a single segment.
+/// Builds the queue state machine's replies one after another in the same memory. Command sessions store replies as replicated state, so a
+/// reply must have the same encoding on every replica. Therefore each reply has a single Cap'n Proto segment.
 /// </summary>
 internal sealed class ReplyWriter : IDisposable
 {
@@ -77,7 +77,7 @@ internal sealed class ReplyWriter : IDisposable
         entry.Offset = offset;
     }
 
-    /// <summary>Writes the outcome of a run or a range.</summary>
+    /// <summary>Writes the outcome of a run (many enqueues in one operation) or a range of acks.</summary>
     /// <param name="index">The operation.</param>
     /// <param name="count">The number of its single operations.</param>
     /// <param name="stored">How many of them have stored a message.</param>
@@ -102,8 +102,8 @@ internal sealed class ReplyWriter : IDisposable
     public void NeedsIdleConsumer(ulong clock) => Status(QueueStatus.Ok, QueueReply.NeedsIdleMark, clock);
 
     /// <summary>
-    /// Marks a lease reply in which this replica lacks a payload. The mark reuses the field for a transaction's failed operation, so it is
-    /// stored with the reply in snapshots.
+    /// Marks a lease reply in which this replica lacks a payload, because its copy is damaged. The mark reuses the field for a
+    /// transaction's failed operation, so it is stored with the reply in snapshots.
     /// </summary>
     public void MarkIncomplete() => _leased.Failed = 1;
 

@@ -35,7 +35,8 @@ internal sealed class SessionTable
     public ulong Digest => StateHash.Mix(_hashSum, NextId);
 
     /// <summary>
-    /// The number of stored replies in which this replica lacked a payload. Their hashes differ from those of other replicas.
+    /// The number of stored replies in which this replica lacked a payload, because its copy was damaged. Their hashes differ from those of
+    /// other replicas.
     /// </summary>
     public int IncompleteReplies { get; private set; }
 
@@ -213,8 +214,8 @@ internal sealed class SessionTable
     }
 
     /// <summary>
-    /// The part of the digest that comes from two neighbours in the list. The order of the list is replicated state: it determines which
-    /// session ends first, also among sessions that were last used in the same millisecond.
+    /// The part of the digest (the hash of the replicated state) that comes from two neighbours in the list. The order of the list is
+    /// replicated state: it determines which session ends first, also among sessions that were last used in the same millisecond.
     /// </summary>
     private static ulong Link(CommandSession? older, CommandSession? newer) =>
         older is null || newer is null ? 0 : StateHash.Mix(older.Id, newer.Id);
