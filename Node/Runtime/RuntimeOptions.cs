@@ -48,6 +48,9 @@ public record RuntimeOptions
     /// <summary>Whether a few hundred messages make a state that is stored like a large one. For simulations.</summary>
     internal bool HasSmallChunks { get; init; }
 
+    /// <inheritdoc cref="Consensus.GroupSettings.PoisonsBuffers"/>
+    internal bool PoisonsBuffers { get; init; }
+
     /// <summary>The configuration from which the options were read; null if they come from code. Set only while they are read.</summary>
     internal Microsoft.Extensions.Configuration.IConfiguration? Section { get; set; }
 

@@ -39,6 +39,7 @@ internal static class WebCopy
                 ReplaceDeadAfter = setup.ReplaceDeadAfter,
                 SnapshotEntries = setup.SnapshotEntries,
                 SnapshotBytesPerSecond = 1 << 20,
+                PoisonsBuffers = true,
                 HasSmallChunks = setup.HasBulk,
             }
         );

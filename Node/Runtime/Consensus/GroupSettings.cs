@@ -34,6 +34,9 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
     /// <summary>Compacts the managed heap after a state has become smaller; null for no compaction.</summary>
     public Heap? Heap { get; init; }
 
+    /// <summary>Whether the memory of entries is overwritten before its reuse. Simulators set it to find late readers.</summary>
+    public bool PoisonsBuffers { get; init; }
+
     /// <summary>The rules for replacing members.</summary>
     public MemberPolicy Members { get; init; } = MemberPolicy.Default;
 

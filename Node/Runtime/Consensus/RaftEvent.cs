@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
@@ -24,5 +25,6 @@ internal readonly record struct RaftEvent(RaftEventKind Kind, GroupId Group)
     public object? Subject { get; init; }
 
     /// <summary>Creates an event with a copy of a message from another member.</summary>
-    public static RaftEvent Of(GroupId group, in Message message) => new(RaftEventKind.Message, group) { Subject = Envelope.Of(message) };
+    public static RaftEvent Of(GroupId group, in Message message, EntryMemory? memory = null) =>
+        new(RaftEventKind.Message, group) { Subject = Envelope.Of(message, memory) };
 }

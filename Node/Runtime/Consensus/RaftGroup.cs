@@ -51,7 +51,7 @@ internal sealed class RaftGroup
     private readonly Heartbeats _heartbeats;
     private readonly DiskReserve _reserve;
     private readonly DateKeeper? _dates;
-    private readonly EntryMemory _memory = new();
+    private readonly EntryMemory _memory;
     private readonly CommitNotices _notices;
     private readonly ApplyPrefetch _prefetch;
     private volatile HealthCondition? _superseded;
@@ -83,6 +83,7 @@ internal sealed class RaftGroup
         _node = node;
         _machine = machine;
         _links = links;
+        _memory = new EntryMemory(settings.PoisonsBuffers);
         _log = log;
         _settings = settings;
         _logger = logger;
@@ -90,7 +91,7 @@ internal sealed class RaftGroup
         _members = new Members(id, node, directory, settings.Members, logger) { IsPlaced = settings.IsPlaced };
         _reserve = new DiskReserve(node.Id, machine, log, _members);
         _arrived = new ProposalBatch(node, _pending, _reserve, _memory);
-        _notices = new CommitNotices(id, links);
+        _notices = new CommitNotices(id, links, _memory);
         _prefetch = new ApplyPrefetch(id, machine, log);
         _transfer = new LeadershipTransfer(node, log, _members);
         _election = new EarlyElection(id, node);
@@ -326,7 +327,7 @@ internal sealed class RaftGroup
         _reads.Applied(_applied);
         if (_memory.HasFullChunks && !_node.HasReady)
         {
-            // No unsent message refers to a payload, and the core keeps no applied entry. So the memory of an applied entry is free once
+            // The core has handed out all its messages, and keeps no applied entry. So the memory of an applied entry is free once
             // the log has dropped it from its cache.
             var cached = _log.FirstCached(Id);
             _memory.FreeBelow(cached < _applied ? cached : _applied);

@@ -255,11 +255,11 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
     public void Order(SimMember member, MemberOrder order, Action<Verdict> then) =>
         Call(member, () => then(_groups.Find(GroupOf(member))!.Order(order)));
 
-    void IPeerLinks.Send(GroupId group, in Message message)
+    void IPeerLinks.Send(GroupId group, in Message message, EntryMemory? memory)
     {
         var member = _members[(int)group.Value - 1];
         member.Oracle.Sent(member, message);
-        _queues.Send(group, message);
+        _queues.Send(group, message, memory);
     }
 
     SendOutcome IMessageTransport.Carry(MessageBatch batch) => _world.Network.Carry(this, batch);

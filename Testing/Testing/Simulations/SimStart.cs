@@ -49,6 +49,7 @@ internal static class SimStart
         var raft = new RawNode(config);
         var settings = new GroupSettings(options.SnapshotEntries, ReadRetryMilliseconds: 1000, ReadsFrom: seed, options.QuiesceTicks)
         {
+            PoisonsBuffers = true,
             // The clocks of the hosts differ by hours.
             TimeAtZero = Epoch + ((ulong)node.Index * ClockErrorMilliseconds),
             Members = MemberPolicy.Default with { DeadTicks = options.DeadTicks, GoneTicks = 2 * SimulationOptions.ElectionTicks },

@@ -36,6 +36,7 @@ internal sealed class Drill(SimulatedCluster cluster)
             DataFolder = DrillNode.Folder,
             Open = true,
             Insecure = true,
+            PoisonsBuffers = true,
             Release = Release.Current with { Commit = "" },
         };
 

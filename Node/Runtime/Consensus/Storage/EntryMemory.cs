@@ -1,14 +1,15 @@
+using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// The memory of a group's recent commands, which the core and the log keep by reference. They lie in chunks, each of which is reused when
-/// the group has let go of all its entries. Messages leave the loop only as copies, so no other thread refers to a chunk. Owned by the
-/// loop.
+/// The memory of a group's recent commands, which the core and the log keep by reference. They lie in chunks. A chunk is reused
+/// when the group has let go of all its entries, and all messages that share it have been sent. Owned by the loop.
 /// </summary>
-internal sealed class EntryMemory
+/// <param name="poisons">Whether a chunk is overwritten before its reuse, so that a simulator notices a late reader.</param>
+internal sealed class EntryMemory(bool poisons = false)
 {
     /// <summary>Bytes of the largest payload in reused memory. The garbage collector owns larger ones, so they are never copied.</summary>
     public const int PayloadBytesMax = 512 << 10;
@@ -26,6 +27,8 @@ internal sealed class EntryMemory
     /// </summary>
     private const long WaitingBytesMax = 16 << 20;
 
+    // Invariant: this has the open chunk and the full ones, and is one holder of each.
+    private readonly Dictionary<byte[], EntryChunk> _chunks = [];
     private readonly Queue<(byte[] Bytes, LogIndex Last)> _full = new();
     private long _fullBytes;
     private byte[] _open = [];
@@ -76,6 +79,7 @@ internal sealed class EntryMemory
                 last = entry.Index > last ? entry.Index : last;
             }
 
+            Adopt(payloads);
             Enqueue(payloads, last);
             payloads = [];
             return;
@@ -92,12 +96,16 @@ internal sealed class EntryMemory
         }
     }
 
-    /// <summary>Frees the chunks with only entries below an index. Nothing may refer to those entries.</summary>
+    /// <summary>The chunk that contains a payload; null if it is elsewhere, for example because it was read from the disk.</summary>
+    public EntryChunk? Find(ReadOnlyMemory<byte> payload) =>
+        MemoryMarshal.TryGetArray(payload, out var part) && _chunks.TryGetValue(part.Array!, out var chunk) ? chunk : null;
+
+    /// <summary>Frees the chunks with only entries below an index. Only messages that hold their chunks may still refer to those entries.</summary>
     public void FreeBelow(LogIndex index)
     {
         while (_full.TryPeek(out var oldest) && oldest.Last < index)
         {
-            ByteArrays.Return(Dequeue());
+            Dequeue().Release();
         }
     }
 
@@ -111,7 +119,10 @@ internal sealed class EntryMemory
         _open = ByteArrays.Rent(bytes);
         _used = 0;
         _last = LogIndex.Zero;
+        Adopt(_open);
     }
+
+    private void Adopt(byte[] bytes) => _chunks.Add(bytes, EntryChunk.Of(bytes, poisons));
 
     private void Enqueue(byte[] chunk, LogIndex last)
     {
@@ -123,10 +134,11 @@ internal sealed class EntryMemory
         }
     }
 
-    private byte[] Dequeue()
+    private EntryChunk Dequeue()
     {
         var bytes = _full.Dequeue().Bytes;
         _fullBytes -= bytes.Length;
-        return bytes;
+        _chunks.Remove(bytes, out var chunk);
+        return chunk!;
     }
 }

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;
@@ -7,7 +8,7 @@ namespace Wetware.Host.Consensus.Transport;
 /// Saves a busy leader a packet for each follower and commit. A message that only tells a new commit index is held back, unless requests
 /// wait at the follower. The next append replaces it, and any other message or the next tick sends it. Owned by the loop.
 /// </summary>
-internal sealed class CommitNotices(GroupId group, IPeerLinks links)
+internal sealed class CommitNotices(GroupId group, IPeerLinks links, EntryMemory memory)
 {
     /// <summary>
     /// With more than this many commit notices in two ticks, the leader counts as busy: another append will soon carry the commit index.
@@ -44,7 +45,7 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links)
         }
         else
         {
-            links.Send(group, message);
+            links.Send(group, message, memory);
         }
     }
 

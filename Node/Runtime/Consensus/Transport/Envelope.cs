@@ -7,11 +7,15 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
-/// A message on its way to or from a loop, with copies of its entries and of the payloads that are in reused memory. Reused: its receiver
-/// returns it after handling the message.
+/// A message on its way to or from a loop, with copies of its entries. Payloads in reused memory stay valid, because it either holds
+/// their chunks or has copied them. Reused: its receiver returns it after handling the message.
 /// </summary>
 internal sealed class Envelope
 {
+    /// <summary>Payloads with fewer bytes in all are copied, so that a small message that waits does not keep a whole chunk.</summary>
+    private const int SharedBytesMin = 4 << 10;
+
+    private readonly List<EntryChunk> _held = [];
     private Entry[] _entries = [];
     private byte[] _payloads = [];
     private Message _message;
@@ -22,11 +26,17 @@ internal sealed class Envelope
     public Span<Entry> Entries => _entries.AsSpan(0, _message.Entries.Length);
 
     /// <summary>Copies a message. Its entries can change afterwards.</summary>
-    public static Envelope Of(in Message message)
+    /// <param name="message">The message.</param>
+    /// <param name="memory">The memory of the sending group, whose chunks the envelope can share; null to copy all payloads.</param>
+    public static Envelope Of(in Message message, EntryMemory? memory = null)
     {
         var envelope = Rent(message, message.Entries.Length);
         message.Entries.Span.CopyTo(envelope.Entries);
-        envelope.CopyPayloads();
+        if (memory is null || envelope.CountReusedBytes() < SharedBytesMin || !envelope.TryHoldPayloads(memory))
+        {
+            envelope.CopyPayloads();
+        }
+
         return envelope;
     }
 
@@ -42,13 +52,7 @@ internal sealed class Envelope
     /// <summary>Replaces the payloads for which <see cref="EntryMemory.IsReused"/> holds by copies.</summary>
     public void CopyPayloads()
     {
-        var bytes = 0;
-        foreach (ref readonly var entry in Entries)
-        {
-            bytes += EntryMemory.IsReused(entry) ? entry.Data.Length : 0;
-        }
-
-        var rest = (_payloads = ByteArrays.Rent(bytes)).AsMemory();
+        var rest = (_payloads = ByteArrays.Rent(CountReusedBytes())).AsMemory();
         foreach (ref var entry in Entries)
         {
             if (EntryMemory.IsReused(entry))
@@ -67,11 +71,59 @@ internal sealed class Envelope
     public void Return()
     {
         Entries.Clear();
+        ReleaseChunks();
         ArrayPool<Entry>.Shared.Return(_entries);
         ByteArrays.Return(_payloads);
         _entries = [];
         _payloads = [];
         _message = default;
         Pool<Envelope>.Return(this);
+    }
+
+    private int CountReusedBytes()
+    {
+        var bytes = 0;
+        foreach (ref readonly var entry in Entries)
+        {
+            bytes += EntryMemory.IsReused(entry) ? entry.Data.Length : 0;
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Holds the chunks of all reused payloads, or none if one of these is outside the group's memory.</summary>
+    private bool TryHoldPayloads(EntryMemory memory)
+    {
+        foreach (ref readonly var entry in Entries)
+        {
+            if (!EntryMemory.IsReused(entry))
+            {
+                continue;
+            }
+
+            if (memory.Find(entry.Data) is not { } chunk)
+            {
+                ReleaseChunks();
+                return false;
+            }
+
+            if (_held.Count == 0 || _held[^1] != chunk)
+            {
+                chunk.Hold();
+                _held.Add(chunk);
+            }
+        }
+
+        return true;
+    }
+
+    private void ReleaseChunks()
+    {
+        foreach (var chunk in _held)
+        {
+            chunk.Release();
+        }
+
+        _held.Clear();
     }
 }

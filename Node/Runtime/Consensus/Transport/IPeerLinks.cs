@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;
@@ -9,5 +10,6 @@ internal interface IPeerLinks
     /// <summary>Sends one message.</summary>
     /// <param name="group">The group.</param>
     /// <param name="message">The message. Its entries are valid during the call.</param>
-    void Send(GroupId group, in Message message);
+    /// <param name="memory">The memory of the group, if the payloads of the entries can be in it.</param>
+    void Send(GroupId group, in Message message, EntryMemory? memory = null);
 }

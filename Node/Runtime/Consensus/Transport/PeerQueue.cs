@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;
@@ -28,8 +29,8 @@ internal sealed class PeerQueue(NodeId to)
 
     public int Count => _waiting.Count;
 
-    /// <summary>Copies a message. Returns false if too much is already waiting.</summary>
-    public bool TryAdd(GroupId group, in Message message)
+    /// <summary>Adds a message in an envelope. Returns false if too much is already waiting.</summary>
+    public bool TryAdd(GroupId group, in Message message, EntryMemory? memory = null)
     {
         var bytes = SizeOf(message);
         if (_waiting.Count >= Limits.PeerMessagesMax || Bytes + bytes > Limits.PeerBytesMax)
@@ -38,7 +39,7 @@ internal sealed class PeerQueue(NodeId to)
         }
 
         Bytes += bytes;
-        _waiting.Enqueue((RaftEvent.Of(group, message), bytes));
+        _waiting.Enqueue((RaftEvent.Of(group, message, memory), bytes));
         return true;
     }
 

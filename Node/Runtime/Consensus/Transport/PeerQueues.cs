@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;
@@ -16,7 +17,7 @@ internal sealed class PeerQueues(IMessageTransport carrier) : IPeerLinks
     private List<RaftEvent> _notices = [];
     private List<RaftEvent> _noticed = [];
 
-    public void Send(GroupId group, in Message message)
+    public void Send(GroupId group, in Message message, EntryMemory? memory = null)
     {
         if (message.Type == MessageType.MsgSnap)
         {
@@ -26,7 +27,7 @@ internal sealed class PeerQueues(IMessageTransport carrier) : IPeerLinks
 
         ref var queue = ref CollectionsMarshal.GetValueRefOrAddDefault(_queues, message.To, out _);
         queue ??= new PeerQueue(message.To);
-        if (!queue.TryAdd(group, message))
+        if (!queue.TryAdd(group, message, memory))
         {
             NoteUnreachable(group, message.To);
         }

@@ -255,6 +255,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
         )
         {
             Heap = _env.Heap,
+            PoisonsBuffers = options.PoisonsBuffers,
             IdleTickSpan = options.ElectionTicks >= 4 * options.HeartbeatTicks ? options.HeartbeatTicks : 1,
             TimeAtZero = Loop.TimeAtZero,
             Dates = options.KeepsDates ? new(() => Loop.SystemZero, () => Folder.Level, options.ClockGrace) : null,
