@@ -8,19 +8,20 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Delays a committed command while other threads read the data that it needs from the disk, so that the loop does not block. Owned by the
-/// loop.
+/// Delays a committed command while other threads read the data that it needs from the disk, so that the Raft loop does not block. Owned by
+/// the Raft loop.
 /// </summary>
 internal sealed class ApplyPrefetch(GroupId id, IReplicatedState machine, ILogWriter log)
 {
     /// <summary>
-    /// The most ticks that a command waits for its prefetch. Then commands read on the loop until the prefetch has ended, which detects a
-    /// disk that hangs.
+    /// The most ticks that a command waits for its prefetch. Then commands read on the Raft loop until the prefetch has ended, which
+    /// detects a disk that hangs.
     /// </summary>
     public const int TicksMax = 20;
 
     /// <summary>
-    /// A replica that is more entries behind does not prefetch. Its reads then block the loop, which slows down new appends (backpressure).
+    /// A replica that is more entries behind does not prefetch. Its reads then block the Raft loop, which slows down new appends
+    /// (backpressure).
     /// </summary>
     private const ulong LagMax = 1024;
 

@@ -18,8 +18,8 @@ namespace Wetware.Host.Consensus;
 /// Opens the write-ahead log of a data folder, prepares its Raft groups for a start, and writes the first state of a recovered cluster.
 /// </summary>
 /// <remarks>
-/// A stored group starts in three steps: <see cref="RequireSnapshot"/> refuses a log whose beginning is gone, <see cref="Mend"/> settles
-/// what a crash or damage has left, and <see cref="Configure"/> tells the Raft core where to continue.
+/// A stored group starts in three steps: <see cref="RequireSnapshot"/> refuses a log whose beginning is gone, <see cref="Mend"/> resolves
+/// inconsistencies from a crash or damage, and <see cref="Configure"/> tells the Raft core where to continue.
 /// </remarks>
 internal static class ConsensusStore
 {
@@ -29,7 +29,7 @@ internal static class ConsensusStore
     /// </summary>
     /// <remarks>
     /// The checksum has 32 bits, and an entry of 16 KiB has 2^17. So about one in 30,000 cases of heavier damage is mistaken for a single
-    /// flipped bit. The replicas then differ, which the comparison of their digests finds.
+    /// flipped bit. The replicas then differ, which the comparison of their state hashes finds.
     /// </remarks>
     private const int CorrectedBytesMax = 16 << 10;
 
@@ -54,7 +54,8 @@ internal static class ConsensusStore
     public static ulong ClusterOf(string ns) => BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(ns)));
 
     /// <summary>
-    /// Opens or creates the log. The incarnation in <see cref="WriteAheadLog.Identity"/> determines the peer's member number.
+    /// Opens or creates the log. The incarnation (a random number that is chosen when the log is created) in
+    /// <see cref="WriteAheadLog.Identity"/> determines the peer's member number.
     /// </summary>
     /// <exception cref="StorageException">
     /// The log belongs to another peer, is damaged, cannot be extended, or has another format.
@@ -173,8 +174,8 @@ internal static class ConsensusStore
     /// <remarks>
     /// Node 2 has stored entries up to 20, and entry 15 is damaged. Its core then sees a log that ends at 14. But node 2 may have
     /// acknowledged entry 20, and may be the only node besides the leader that had it. If it voted for node 3, whose log ends at 17, a
-    /// committed entry would be lost. <see cref="RaftConfig.LostUpTo"/> is therefore 20: the core knows that it has promised more than it
-    /// can read.
+    /// committed entry would be lost. <see cref="RaftConfig.LostUpTo"/> is therefore 20: the core knows that it has acknowledged more
+    /// entries than it can read.
     /// </remarks>
     public static RaftConfig Configure(GroupLog stored, NodeId self, ulong seed) =>
         new()
@@ -196,7 +197,10 @@ internal static class ConsensusStore
             LostTermMax = stored.HardState.Term,
         };
 
-    /// <summary>Makes this node the only voter of a cluster that continues another one. The log starts with a snapshot.</summary>
+    /// <summary>
+    /// Makes this node the only voter of a new cluster that is restored or recovered from the state of another one. The log starts with a
+    /// snapshot.
+    /// </summary>
     /// <param name="log">An empty log.</param>
     /// <param name="group">The group in the log.</param>
     /// <param name="self">This node.</param>
@@ -255,8 +259,8 @@ internal static class ConsensusStore
     }
 
     /// <summary>
-    /// Refuses to start a member that no longer knows what it has promised. The node can only return as a new member, which gets all data
-    /// from its peers.
+    /// Refuses to start a member that has lost the record of its last vote, or of which entries it has acknowledged. The node can only
+    /// return as a new member, which gets all data from its peers.
     /// </summary>
     /// <remarks>
     /// The vote: node 2 votes for node 1 in term 5, and loses that record. After a restart, it could vote for node 3 in term 5, and the

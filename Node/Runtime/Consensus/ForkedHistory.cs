@@ -8,8 +8,9 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Keeps a member apart from a leader whose log lacks entries that the member has committed. The member keeps its data, serves no client,
-/// and does not count for that leader. Both report a health condition. Owned by the loop, except for the properties.
+/// Handles a fork: a leader whose log does not contain entries that this member has committed. The member ignores that leader, keeps its
+/// data, serves no client, and does not count towards that leader's quorum. Both report a health condition. Owned by the Raft loop, except
+/// for the properties.
 /// </summary>
 /// <remarks>
 /// Nodes 1 and 2 commit entry 20. Node 2 is started from an older copy of its data folder, and elects node 3, which never had entry 20. If
@@ -46,7 +47,9 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
     /// <summary>Which members refuse this leader, and what to do; empty if none does. Safe for concurrent use.</summary>
     public IReadOnlyList<HealthCondition> Others => _others;
 
-    /// <summary>Passes a message to the core, unless it comes from the other side of a fork.</summary>
+    /// <summary>
+    /// Passes a message to the Raft core, unless it is from a leader with a forked log, or reports a fork to this leader.
+    /// </summary>
     /// <returns>Whether the core has used it.</returns>
     public bool Step(in Message message)
     {

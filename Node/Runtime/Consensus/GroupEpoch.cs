@@ -3,8 +3,9 @@ using Wetware.Core;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// The epoch of a placement group counts how often an operator has recovered it. It is stored in the upper bits of the group's terms and
-/// indexes. So the logs before and after a recovery cannot be mixed up, and every index after it is higher.
+/// The epoch of a Raft group other than group 1 counts how often an operator has recovered it after a lost majority. It is stored in the
+/// upper bits of the group's terms and indexes. So the logs before and after a recovery cannot be mixed up, and every index after it is
+/// higher.
 /// </summary>
 internal static class GroupEpoch
 {

@@ -12,17 +12,19 @@ namespace Wetware.Host.Consensus;
 /// The number before the first read. Random for each run of the node, because answers to requests of an earlier run may still arrive.
 /// </param>
 /// <param name="QuiesceTicks">
-/// The number of ticks without a request after which the group goes to sleep; zero for never. For nodes with many groups.
+/// The number of ticks without a request after which the group stops its heartbeats (quiesces); zero for never. For nodes with many groups.
 /// </param>
 internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMilliseconds, ulong ReadsFrom, int QuiesceTicks = 0)
 {
-    /// <summary>The ticks that an idle member can take at once, without delaying a heartbeat or hastening an election.</summary>
+    /// <summary>
+    /// How many ticks an idle member can process in one wake-up, without delaying a heartbeat or starting an election early.
+    /// </summary>
     public int IdleTickSpan { get; init; } = 1;
 
-    /// <summary>The size of the log in bytes from which on a snapshot is due, however small the state is.</summary>
+    /// <summary>A snapshot is due once the log has this many bytes, however small the state is.</summary>
     public long LogBytesBeforeSnapshot { get; init; } = Limits.LogBytesBeforeSnapshot;
 
-    /// <summary>The system time at which the loop's clock was zero, in Unix milliseconds.</summary>
+    /// <summary>The system time at which the Raft loop's clock was zero, in Unix milliseconds.</summary>
     public ulong TimeAtZero { get; init; }
 
     /// <summary>How the group tracks the calendar date; null if the time of its commands serves as the date.</summary>
@@ -40,7 +42,10 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
     /// <summary>The rules for replacing members.</summary>
     public MemberPolicy Members { get; init; } = MemberPolicy.Default;
 
-    /// <summary>Whether this is a placement group, whose members the placement planner chooses. Otherwise, the leader does.</summary>
+    /// <summary>
+    /// Whether this is a placement group (any group except group 1), whose members the placement planner chooses. In group 1, its leader
+    /// does.
+    /// </summary>
     public bool IsPlaced { get; init; }
 
     /// <summary>The index up to which this node may have had entries, before the group moved away and the node deleted them.</summary>

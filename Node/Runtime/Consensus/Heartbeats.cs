@@ -9,8 +9,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Adds the state of this node to heartbeats, their answers and votes, and reads that of others from them: clocks, disk faults and memory
-/// alarms. Owned by the loop.
+/// Piggybacks this node's clock, disk faults and memory alarms on heartbeats, heartbeat responses and votes, and reads those of other
+/// members from the same messages. Owned by the Raft loop.
 /// </summary>
 internal sealed class Heartbeats(
     RawNode node,
@@ -37,7 +37,7 @@ internal sealed class Heartbeats(
     /// <summary>The alarms of all members. Followers tell the leader, and the leader tells all. Safe for concurrent use.</summary>
     public MemoryAlarms Alarms => _heard | machine.Alarms;
 
-    /// <summary>The time of the group at the start of the loop's clock; null while this member does not know it.</summary>
+    /// <summary>The time of the group at the start of the Raft loop's clock; null while this member does not know it.</summary>
     public ulong? TimeAtZero => clock.IsKnown ? clock.Peek(0) : null;
 
     /// <summary>Ends the alarms that were not repeated.</summary>
@@ -93,7 +93,7 @@ internal sealed class Heartbeats(
             }
             : message;
 
-    /// <summary>Handles a message that the core has used.</summary>
+    /// <summary>Handles a message that the Raft core has used.</summary>
     public void Hear(in Message message, long now)
     {
         _heardAt = now;

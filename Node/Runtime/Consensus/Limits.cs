@@ -6,12 +6,12 @@ internal static class Limits
     /// <summary>Proposals of one node that wait for their outcome. Further ones are dropped, so that memory stays bounded.</summary>
     public const int ProposalsPendingMax = 65_536;
 
-    /// <summary>Once this many events are queued, the loop starts its turn without waiting for more.</summary>
+    /// <summary>Once this many events are queued, the Raft loop starts its next turn (iteration) without waiting for more.</summary>
     public const int TurnEventsEnough = 128;
 
     /// <summary>
-    /// If at least this many batches of callers wait for the thread pool to resume them, the next turn waits a moment. Their next proposals
-    /// then share its disk sync.
+    /// If at least this many batches of callers wait for the thread pool to resume them, the next turn (iteration of the Raft loop) waits a
+    /// moment. Their next proposals then share its disk sync.
     /// </summary>
     public const int TurnBatchesAwaited = 2;
 
@@ -23,11 +23,14 @@ internal static class Limits
     /// <summary>How long a turn waits at most in microseconds: about the duration of a turn.</summary>
     public const int TurnGatherMicrosecondsMax = 40;
 
-    /// <summary>Appends of a group in progress. Beyond it, the core's output waits for the disk.</summary>
+    /// <summary>
+    /// The maximum number of appends of one group that wait for the disk. At this limit, the Raft core's further output waits too.
+    /// </summary>
     public const int AppendsInFlightMax = 64;
 
     /// <summary>
-    /// Ticks before an impaired leader retries a failed transfer of its leadership. It takes no commands during a transfer.
+    /// Ticks before a leader with a disk fault or a starved thread pool retries a failed transfer of its leadership. It accepts no commands
+    /// during a transfer.
     /// </summary>
     public const int TransferTicks = 100;
 
@@ -46,12 +49,15 @@ internal static class Limits
     public const int CommandBytesMax = 9 << 20;
 
     /// <summary>
-    /// Bytes of committed entries that one turn of the loop applies: about ten milliseconds of work. After a restart, the others follow in
-    /// further turns, with ticks and messages in between.
+    /// Bytes of committed entries that one turn of the Raft loop applies: about ten milliseconds of work. After a restart, the others
+    /// follow in further turns, with ticks and messages in between.
     /// </summary>
     public const long TurnEffortBytes = 2L << 20;
 
-    /// <summary>Bytes of entries that a core returns at once to be applied. A turn asks several times, so that it ends in time.</summary>
+    /// <summary>
+    /// Bytes of committed entries that the Raft core hands out at once to be applied. A turn fetches several such batches, so that it can
+    /// stop when its budget is used up.
+    /// </summary>
     public const ulong ApplyingBytesMax = 256 << 10;
 
     /// <summary>The cost of applying an entry besides its payload, in bytes of payload.</summary>
@@ -63,14 +69,14 @@ internal static class Limits
     public const int ItemEffortBytes = 256;
 
     /// <summary>
-    /// Bytes of old entries that the loop copies to the end of the log along with a small batch, to free their segment. Small entries can
-    /// have a sector each, so this can read a megabyte from the disk.
+    /// Bytes of old entries that the Raft loop copies to the end of the log along with a small batch, to free their segment. Small entries
+    /// can have a sector each, so this can read a megabyte from the disk.
     /// </summary>
     public const long LogMoveBytesMin = 32L << 10;
 
     /// <summary>
-    /// The most bytes of old entries that the loop copies along with a large batch, to keep up with writers. Also the step when the disk is
-    /// nearly full.
+    /// The most bytes of old entries that the Raft loop copies along with a large batch, to keep up with writers. Also the step when the
+    /// disk is nearly full.
     /// </summary>
     public const long LogMoveBytesMax = 1L << 20;
 
@@ -81,7 +87,7 @@ internal static class Limits
     public const long LogBulkBytes = 128L << 10;
 
     /// <summary>
-    /// Bytes of log from which on a snapshot is due, however small the state is. This is one segment, which is read quickly.
+    /// A snapshot is due once the log has this many bytes, however small the state is. This is one segment, which is read quickly.
     /// </summary>
     public const long LogBytesBeforeSnapshot = 64L << 20;
 
@@ -96,7 +102,10 @@ internal static class Limits
     /// </summary>
     public const int CompactionsPerTick = 8;
 
-    /// <summary>Bytes of memory that a state can use besides four times its size. Beyond it, an idle group reloads the state.</summary>
+    /// <summary>
+    /// An idle group reloads its state from a snapshot, to free memory, if the state uses more than four times its size plus this many
+    /// bytes.
+    /// </summary>
     public const long StateBytesIdleMax = 32L << 20;
 
     /// <summary>
@@ -105,7 +114,9 @@ internal static class Limits
     /// </summary>
     public const long TrimStateBytesMax = 128L << 20;
 
-    /// <summary>Bytes that the log of an idle group can have besides twice its state, before a snapshot is worthwhile.</summary>
+    /// <summary>
+    /// An idle group takes a snapshot if its log and last snapshot exceed twice the size of its state by this many bytes.
+    /// </summary>
     public const long LogBytesAtRest = 1L << 20;
 
     /// <summary>The highest rate of snapshots in bytes per second. It is more than any network transmits, so it means no limit.</summary>
@@ -161,8 +172,8 @@ internal static class Limits
     public const long RequestBytesMax = 1L << 20;
 
     /// <summary>
-    /// Commands that a follower sends to the leader in one request. The request costs little more than with one command, and the largest
-    /// replies to all of them fit in a message.
+    /// The maximum number of commands that a follower sends to the leader in one request. The request costs little more than with one
+    /// command, and the largest replies to all of them fit in a message.
     /// </summary>
     public const int ForwardedCommandsMax = 48;
 
@@ -187,11 +198,14 @@ internal static class Limits
     public const int RetiredMax = 64;
 
     /// <summary>
-    /// Addresses of former voters that are remembered: those of a few machines. The leader tries to connect to each of them every three
+    /// Addresses of former voters that are remembered: those of a few hosts. The leader tries to connect to each of them every three
     /// seconds, as long as no known node is there. Beyond it, the oldest are forgotten.
     /// </summary>
     public const int PlacesMax = 16;
 
-    /// <summary>Entries that a learner can lack when it becomes a voter: as many as a busy leader adds in a few milliseconds.</summary>
+    /// <summary>
+    /// The maximum number of entries by which a learner may be behind when it becomes a voter: as many as a busy leader adds in a few
+    /// milliseconds.
+    /// </summary>
     public const ulong CaughtUpEntries = 64;
 }

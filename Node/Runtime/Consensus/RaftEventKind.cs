@@ -19,10 +19,10 @@ internal enum RaftEventKind
     /// <summary>A <see cref="MemberInfo"/> that wants to be a member.</summary>
     Join,
 
-    /// <summary>The log's flush has ended. Without a group.</summary>
+    /// <summary>The log's flush has ended. The event has no group.</summary>
     Flushed,
 
-    /// <summary>A batch of messages to a member has arrived or was lost. Without a group.</summary>
+    /// <summary>A batch of messages to a member has arrived or was lost. The event has no group.</summary>
     Carried,
 
     /// <summary>Messages to a member were lost.</summary>
@@ -31,10 +31,10 @@ internal enum RaftEventKind
     /// <summary>Sending a snapshot to a member has ended.</summary>
     SnapshotSent,
 
-    /// <summary>The last turn ended before all work was done. Without a group.</summary>
+    /// <summary>The last iteration of the Raft loop ended before all work was done. The event has no group.</summary>
     Continue,
 
-    /// <summary>An <see cref="Action"/> to run on the loop.</summary>
+    /// <summary>An <see cref="Action"/> to run on the Raft loop.</summary>
     Call,
 
     /// <summary>The connection to a member has closed, and it refuses a new one.</summary>

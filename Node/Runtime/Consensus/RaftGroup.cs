@@ -22,13 +22,14 @@ namespace Wetware.Host.Consensus;
 /// may use only the members that say so.
 /// </summary>
 /// <remarks>
-/// Each turn of the loop passes events to <see cref="Handle"/>, and then calls <see cref="Pump"/>, which takes the output of the core. Most
-/// messages leave at once, and committed entries are applied. New entries and votes go to the log as an <see cref="AppendJob"/>. The
-/// messages that promise them leave only in <see cref="Appended"/>, when the job is durable.
+/// Each turn (iteration) of the Raft loop passes events to <see cref="Handle"/>, and then calls <see cref="Pump"/>, which takes the output
+/// of the core. Most messages leave at once, and committed entries are applied. New entries and votes go to the log as an
+/// <see cref="AppendJob"/>. The messages that acknowledge those entries or grant those votes are sent only in <see cref="Appended"/>, when
+/// the job is durable.
 /// </remarks>
 internal sealed class RaftGroup
 {
-    /// <summary>A time on the loop's clock that has always passed.</summary>
+    /// <summary>A time on the Raft loop's clock that has always passed.</summary>
     private const long NotPaused = 0;
 
     private readonly RawNode _node;
@@ -59,11 +60,11 @@ internal sealed class RaftGroup
     private LogIndex _applied;
     private Term _appliedTerm;
 
-    // Jobs that the log has taken and not returned yet. Invariant: at most Limits.AppendsInFlightMax.
+    // Append jobs that were given to the log and have not returned yet. Invariant: at most Limits.AppendsInFlightMax.
     private int _appendsInFlight;
     private int _idleTicks;
 
-    // Until this time on the loop's clock, commands wait for a backup.
+    // Until this time on the Raft loop's clock, commands wait for a backup.
     private long _pausedUntil = NotPaused;
     private Phase _phase;
 
@@ -103,7 +104,10 @@ internal sealed class RaftGroup
         Fork = new ForkedHistory(id, node, links, () => _appliedTerm == node.HardState.Term, logger);
     }
 
-    /// <summary>Where the next state comes from. Only <see cref="BeginInstall"/> and <see cref="EndInstall"/> change it.</summary>
+    /// <summary>
+    /// Whether the state advances by applying entries, or is being replaced by a snapshot. Only <see cref="BeginInstall"/> and
+    /// <see cref="EndInstall"/> change it.
+    /// </summary>
     private enum Phase
     {
         /// <summary>Committed entries are applied one by one, and durable jobs are delivered at once.</summary>
@@ -131,7 +135,7 @@ internal sealed class RaftGroup
     public HealthCondition? Refusal =>
         _superseded ?? (_mismatch is { State: DigestState.Diverged } diverged ? diverged.Condition : Fork.Refusal);
 
-    /// <summary>The hashes of the state after each of the latest entries, for comparing replicas. Must be used on the loop.</summary>
+    /// <summary>The hashes of the state after each of the latest entries, for comparing replicas. Must be used on the Raft loop.</summary>
     public DigestHistory Digests { get; } = new();
 
     /// <summary>
@@ -144,7 +148,7 @@ internal sealed class RaftGroup
         set => _mismatch = value;
     }
 
-    /// <summary>The status after the last step of the loop. Safe for concurrent use.</summary>
+    /// <summary>The status after the last step of the Raft loop. Safe for concurrent use.</summary>
     public GroupStatus Status => _board.Status;
 
     /// <inheritdoc cref="StatusBoard.Topology"/>
@@ -153,7 +157,9 @@ internal sealed class RaftGroup
     /// <summary>The requests that wait for this replica's state. Safe for concurrent use.</summary>
     public StateWaiters Waiters { get; } = new();
 
-    /// <summary>For how long the thread pool has run no work; zero while that is too short to matter. Must be used on the loop.</summary>
+    /// <summary>
+    /// For how long the thread pool has run no work; zero while that is too short to matter. Must be used on the Raft loop.
+    /// </summary>
     public TimeSpan Starvation { get; set; }
 
     /// <summary>Completes when <see cref="Status"/> changes. Safe for concurrent use.</summary>
@@ -181,7 +187,7 @@ internal sealed class RaftGroup
     /// <inheritdoc cref="Heartbeats.TimeAtZero"/>
     public ulong? TimeAtZero => _heartbeats.TimeAtZero;
 
-    /// <summary>Whether the loop must run again without a new event.</summary>
+    /// <summary>Whether the Raft loop must run again without a new event.</summary>
     public bool HasWork => _appendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
 
     /// <summary>Whether there is work of both kinds: committed entries to apply, and newer entries or proposals to replicate.</summary>
@@ -198,7 +204,7 @@ internal sealed class RaftGroup
     /// <summary>Whether the group is idle and has stopped its heartbeats (quiescence). Other threads may read an old value.</summary>
     public bool IsAsleep => _node.IsQuiescent;
 
-    /// <summary>Starts from a stored snapshot. Must be called before the loop starts.</summary>
+    /// <summary>Starts from a stored snapshot. Must be called before the Raft loop starts.</summary>
     public void Start(Snapshot snapshot, IStoredBytes state)
     {
         _snapshots.Load(snapshot, state);
@@ -231,7 +237,7 @@ internal sealed class RaftGroup
                 _members.Admit((MemberInfo)happened.Subject!);
                 break;
             case RaftEventKind.Unreachable:
-                // This also wakes a sleeping follower, which does not count ticks.
+                // This also wakes a quiescent follower, which does not count ticks.
                 _node.ReportUnreachable(happened.Node);
                 break;
             case RaftEventKind.Down:
@@ -287,7 +293,7 @@ internal sealed class RaftGroup
     /// The remaining effort for this turn. This method subtracts its own. If none is left, the rest waits for the next turn, so that ticks
     /// and messages are handled while a long log is replayed.
     /// </param>
-    /// <param name="now">The time on the loop's clock.</param>
+    /// <param name="now">The time on the Raft loop's clock.</param>
     /// <param name="holdsApply">Whether committed entries wait for the next call.</param>
     /// <exception cref="LogDamagedException">The log cannot read a stored entry.</exception>
     public void Pump(ref long effort, long now, bool holdsApply)
@@ -342,13 +348,13 @@ internal sealed class RaftGroup
         Publish();
     }
 
-    /// <summary>The snapshots of the group. Must be used on the loop.</summary>
+    /// <summary>The snapshots of the group. Must be used on the Raft loop.</summary>
     public GroupSnapshots Snapshots => _snapshots;
 
-    /// <summary>The last applied entry. Must be used on the loop.</summary>
+    /// <summary>The last applied entry. Must be used on the Raft loop.</summary>
     public (LogIndex Index, Term Term) Applied => (_applied, _appliedTerm);
 
-    /// <summary>Holds new commands back for a backup, until a time on the loop's clock. Must be called on the loop.</summary>
+    /// <summary>Holds new commands back for a backup, until a time on the Raft loop's clock. Must be called on the Raft loop.</summary>
     /// <returns>The end of the log and the current term; null if this member does not lead.</returns>
     public (LogIndex Index, Term Term)? Pause(long until)
     {
@@ -362,20 +368,20 @@ internal sealed class RaftGroup
         return (_node.LastIndex, _node.HardState.Term);
     }
 
-    /// <summary>Ends a <see cref="Pause"/> early. Must be called on the loop.</summary>
+    /// <summary>Ends a <see cref="Pause"/> early. Must be called on the Raft loop.</summary>
     public void Resume() => _pausedUntil = NotPaused;
 
-    /// <summary>Carries out the next step of an operator's order. Must be called on the loop.</summary>
+    /// <summary>Carries out the next step of an operator's request to change the members. Must be called on the Raft loop.</summary>
     public Verdict Order(MemberOrder order) => _members.Order(order);
 
     /// <inheritdoc cref="VoterReconciler.Step"/>
     public (LogIndex Index, string Note) Steer(IReadOnlyList<MemberInfo> wanted, params IReadOnlyList<MemberInfo> spares) =>
         _members.Steering.Step(wanted, spares);
 
-    /// <summary>Subscribes to <see cref="Members.Unsettled"/>. Must be called on the loop.</summary>
+    /// <summary>Subscribes to <see cref="Members.Unsettled"/>. Must be called on the Raft loop.</summary>
     public void WatchMembers(Action unsettled) => _members.Unsettled += unsettled;
 
-    /// <summary>Returns the status of the members, as this node sees it. Must be called on the loop.</summary>
+    /// <summary>Returns the status of the members, as this node sees it. Must be called on the Raft loop.</summary>
     /// <param name="tick">How long a tick is.</param>
     public IReadOnlyList<MemberStatus> DescribeMembers(TimeSpan tick) => _members.Describe(tick);
 
@@ -388,7 +394,7 @@ internal sealed class RaftGroup
     /// <inheritdoc cref="LeadershipTransfer.Transfer"/>
     public void TransferLeadership() => _transfer.Transfer();
 
-    /// <summary>Ends the proposals in progress as unknown, because the leader has changed. Must be called on the loop.</summary>
+    /// <summary>Ends the proposals in progress as unknown, because the leader has changed. Must be called on the Raft loop.</summary>
     public void AbandonProposals() => _pending.Abandon("the leadership changed while the command was in progress");
 
     /// <inheritdoc cref="RawNode.LearnCommitted"/>
@@ -396,19 +402,22 @@ internal sealed class RaftGroup
 
     public void LeadAlone() => _node.LeadAlone();
 
-    /// <summary>Refuses all further commands and reads, because another cluster continues this one. Safe for concurrent use.</summary>
+    /// <summary>
+    /// Refuses all further commands and reads, because a recovered cluster has replaced this one, or the replica was removed. Safe for
+    /// concurrent use.
+    /// </summary>
     public void Supersede(string reason) => _superseded = new(ConditionKind.Superseded, new(Id), reason) { Replica = _node.Id };
 
     /// <summary>
     /// Returns the exception for a read that this replica refuses. It asks for an operator if the cluster is superseded or the log has
-    /// forked. A wrong digest needs none, because the node repairs that itself.
+    /// forked. A wrong digest (state hash) needs no operator, because the node repairs that itself.
     /// </summary>
     public WetwareException Refuse(string reason) =>
         new(FailureReason.Unavailable, reason) { NeedsOperator = _superseded is not null || Fork.Refusal is not null };
 
     /// <summary>
     /// Whether installing a leader's snapshot would replace entries that this replica has applied by different ones. Must be called on the
-    /// loop.
+    /// Raft loop.
     /// </summary>
     /// <remarks>
     /// Nodes 1 and 2 commit entry 20 in term 3. Node 2 is then started from an older copy of its data folder, and elects node 3, which

@@ -13,20 +13,22 @@ using Wetware.Protocol;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// The Raft groups of a node, and one turn of their loop. It has no thread and no clock and never waits, so that the same code runs in <see
-/// cref="RaftLoop"/> and in virtual time.
+/// The Raft groups of a node, and the logic of one turn (iteration) of the Raft loop. It has no thread and no clock and never waits, so
+/// that the same code runs in <see cref="RaftLoop"/> and in virtual time.
 /// </summary>
 internal sealed class RaftGroups
 {
     /// <summary>
-    /// Ticks that a sleeping group still gets, in which it frees its log and memory. Afterwards, the loop skips it until it wakes.
+    /// Ticks that a sleeping (quiescent: idle and without heartbeats) group still gets, in which it frees its log and memory. Afterwards,
+    /// the Raft loop skips it until it wakes.
     /// </summary>
     private const int SleepTicksMax = 450;
 
     private readonly ConcurrentDictionary<GroupId, Slot> _groups = new();
     private readonly ChangeSignal _changed = new();
 
-    // The groups that get ticks, and those that may have work. Invariant: a slot is in a list exactly if its IsTicked or IsPumped is set.
+    // The groups that get ticks, and the groups that may have work. Invariant: a slot is in <c>_ticked</c> exactly if its IsTicked is set,
+    // and in <c>_pumped</c> exactly if its IsPumped is set.
     private readonly List<Slot> _ticked = [];
     private readonly List<Slot> _pumped = [];
     private bool _isStarved;
@@ -46,7 +48,7 @@ internal sealed class RaftGroups
         _changed.Raise();
     }
 
-    /// <summary>Ends a group that has no work in progress. Must be called by an event.</summary>
+    /// <summary>Removes a group that has no work in progress. Must be called from an event on the Raft loop.</summary>
     public void Remove(RaftGroup group)
     {
         Invariant.Check(group.IsAtRest);
@@ -65,7 +67,7 @@ internal sealed class RaftGroups
     /// <param name="log">Where the groups' jobs go.</param>
     /// <param name="queues">Where their messages go.</param>
     /// <param name="arrived">The events in the order of their arrival. It removes those that it handles, also if one throws.</param>
-    /// <param name="isTick">Whether a tick is over.</param>
+    /// <param name="isTick">Whether a tick is due in this turn.</param>
     /// <param name="now">The time in milliseconds, on the clock of the deadlines.</param>
     /// <returns>Whether the turn ended before all work was done, so that another one must follow at once.</returns>
     public bool Turn(ILogWriter log, PeerQueues queues, List<RaftEvent> arrived, bool isTick, long now)
@@ -79,7 +81,7 @@ internal sealed class RaftGroups
 
         var effort = Limits.TurnEffortBytes;
 
-        // New entries go to the peers and the disk first. Those work while earlier entries are applied.
+        // Send new entries to the peers and the disk first, so that they work in parallel while earlier entries are applied.
         if (_pumped.Exists(static slot => slot.Group.HasAppendAndApply))
         {
             _ = Pump(log, queues, ref effort, now, holdsApply: true);
@@ -114,7 +116,7 @@ internal sealed class RaftGroups
         _isStarved = counts;
     }
 
-    /// <summary>Ends everything that waits.</summary>
+    /// <summary>Fails the pending proposals and reads of all groups.</summary>
     public void Stop(string reason)
     {
         foreach (var group in All)

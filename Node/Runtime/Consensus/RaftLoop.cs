@@ -15,8 +15,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Runs all Raft groups of this node on one loop. It handles the events and ticks, and lets each group do the work that its core asks for.
-/// It never waits for the disk or the network. Other threads post events to it.
+/// Runs all Raft groups of this node on one event loop, the Raft loop. Each turn (iteration) handles the events and ticks, and lets each
+/// group do the work that its Raft core asks for. It never waits for the disk or the network. Other threads post events to it.
 /// </summary>
 internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 {
@@ -51,25 +51,27 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>Watches the background jobs of the node.</summary>
     public JobSupervisor Jobs { get; }
 
-    /// <summary>Reads cold data for the groups.</summary>
+    /// <summary>The threads that read uncached data from the disk for the groups.</summary>
     public ReaderPool Readers { get; }
 
     /// <summary>The clock of the node.</summary>
     public TimeProvider Time => Jobs.Time;
 
-    /// <summary>Completes when the loop has ended. Fails if it ended by itself.</summary>
+    /// <summary>Completes when the Raft loop has ended. Fails if it ended by itself.</summary>
     public Task Ended => _loop.Ended;
 
-    /// <summary>Why the loop ended by itself; null if it did not.</summary>
+    /// <summary>Why the Raft loop ended by itself; null if it did not.</summary>
     public Exception? Failure => Ended.Exception?.InnerException;
 
     /// <inheritdoc cref="EventLoop{T}.IsStopping"/>
     public bool IsStopping => _loop.IsStopping;
 
-    /// <summary>Milliseconds since the loop was created, constant within a turn. Deadlines use this clock.</summary>
+    /// <summary>Milliseconds since the Raft loop was created, constant within a turn. Deadlines use this clock.</summary>
     public long Now => _loop.Now;
 
-    /// <summary>The time at the start of the loop's clock: that of the first group if it is known, or else that of the system.</summary>
+    /// <summary>
+    /// The time at the start of the Raft loop's clock: the replicated time of group 1 if it is known, or else the system time.
+    /// </summary>
     public ulong TimeAtZero => _groups.All is [{ TimeAtZero: { } zero }, ..] ? zero : _clock.Zero;
 
     /// <inheritdoc cref="ClockMonitor.Zero"/>
@@ -81,14 +83,14 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The room on the disk. Safe for concurrent use.</summary>
     public long FreeBytes => _outputs.LogWriter.FreeBytes;
 
-    /// <summary>The status of the first group, and of the others in which this node votes. Safe for concurrent use.</summary>
+    /// <summary>The status of group 1, and of the others in which this node votes. Safe for concurrent use.</summary>
     public IEnumerable<GroupStatus> Status =>
         _groups.All.Select(static group => group.Status).Where(static (status, i) => i == 0 || status.Voters.Contains(status.Node));
 
-    /// <summary>The groups. Only the loop can add or remove one after the start.</summary>
+    /// <summary>The groups. Only the Raft loop can add or remove one after the start.</summary>
     public RaftGroups Groups => _groups;
 
-    /// <summary>The reason for callers once the loop takes no more events.</summary>
+    /// <summary>The reason for callers once the Raft loop takes no more events.</summary>
     public string WhyEnded => Failure is { } failure ? $"consensus has stopped on this node: {failure.Message}" : "the node is stopping";
 
     int ILoopBody<RaftEvent>.TickSpan => _pace.Span(Now, _groups.All.AsSpan());
@@ -104,14 +106,14 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     public RaftGroup? Find(GroupId group) => _groups.Find(group);
 
-    /// <summary>Posts an event to the loop, and runs the loop if it is idle.</summary>
+    /// <summary>Posts an event to the Raft loop, and runs that loop if it is idle.</summary>
     /// <param name="happened">The event.</param>
     /// <param name="turnsMax">The number of turns that this thread can run.</param>
-    /// <returns>False if the loop has ended.</returns>
+    /// <returns>False if the Raft loop has ended.</returns>
     public bool Post(in RaftEvent happened, int turnsMax = Turns.Max) => _loop.Post(happened, turnsMax);
 
-    /// <summary>Posts several events, which the loop takes in one turn.</summary>
-    /// <returns>False if the loop has ended.</returns>
+    /// <summary>Posts several events, which the Raft loop takes in one turn.</summary>
+    /// <returns>False if the Raft loop has ended.</returns>
     public bool Post(ReadOnlySpan<RaftEvent> happened) => _loop.Post(happened);
 
     /// <summary>Replicates a command through this node, which must lead the group.</summary>
@@ -164,7 +166,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     )
     {
         ValueTask<Outcome> outcome;
-        // The command is refused here and not on the loop, which may itself be blocked by the disk that hangs.
+        // The command is refused here and not on the Raft loop, which may itself be blocked by the disk that hangs.
         if (_outputs.LogWriter.Trouble == DiskFault.Stalled)
         {
             var trouble = DiskMonitor.Describe(DiskFault.Stalled);
@@ -199,7 +201,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
             : null;
     }
 
-    /// <summary>Waits until this replica can answer linearizably, and runs an action on the loop at that moment.</summary>
+    /// <summary>Waits until this replica can answer linearizably, and runs an action on the Raft loop at that moment.</summary>
     /// <returns>The index of the state.</returns>
     /// <exception cref="WetwareException">No leader confirmed it in time.</exception>
     public Task<LogIndex> ReadAsync(GroupId group, TimeSpan timeout, Action? onLoop)
@@ -219,8 +221,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         }
     }
 
-    /// <summary>Runs a function on the loop, which can use the loop's objects.</summary>
-    /// <exception cref="WetwareException">The loop has ended.</exception>
+    /// <summary>Runs a function on the Raft loop, where it can use the objects that this loop owns.</summary>
+    /// <exception cref="WetwareException">The Raft loop has ended.</exception>
     public async Task<T> CallAsync<T>(GroupId group, Func<T> call)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -242,7 +244,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         );
         if (isTaken)
         {
-            // The loop may end without running the function, so its end is awaited too.
+            // The Raft loop may end without running the function, so its end is awaited too.
             await Task.WhenAny(done.Task, Ended).ConfigureAwait(false);
         }
 
@@ -273,12 +275,12 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         }
     }
 
-    /// <summary>Ends the loop. Proposals in progress end as unknown.</summary>
+    /// <summary>Ends the Raft loop. Proposals in progress end as unknown.</summary>
     public void Dispose() => _loop.Dispose();
 
     /// <summary>
     /// Waits a moment before a turn. Callers that have just received their outcomes are about to propose again, and a turn for a few of
-    /// them costs as much as one for a hundred. Only the loop's own thread waits, because it has no other work.
+    /// them costs as much as one for a hundred. Only the Raft loop's own thread waits, because it has no other work.
     /// </summary>
     void ILoopBody<RaftEvent>.BeforeTurn(bool isOwnThread)
     {
@@ -305,8 +307,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         _pace.Hear(arrived, Now);
         if (isTick)
         {
-            // A failed background thread ends the loop. It may be the thread of the log, and then whatever waits for a sync would wait for
-            // ever, also during a start.
+            // A failed background thread ends the Raft loop. It may be the thread of the log, and then whatever waits for a sync would wait
+            // for ever, also during a start.
             if (Jobs.Faulted.Exception?.InnerException is { } fault)
             {
                 throw fault;
@@ -336,8 +338,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     void ILoopBody<RaftEvent>.End(List<RaftEvent> rest, Exception? failure)
     {
-        // These failures are not logged here, because the node logs them with more detail: a failed disk, an unsupported level, or a
-        // restart.
+        // These failures are not logged here, because the node logs them with more detail: a failed disk, an unsupported cluster level
+        // (format version), or a restart.
         if (
             failure is not (null or LogFailedException or DiskFullException or IOException or UnsupportedLevelException or RestartException)
         )

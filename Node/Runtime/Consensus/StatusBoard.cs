@@ -7,7 +7,7 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>Publishes the status of a group from its loop to all threads.</summary>
+/// <summary>Publishes the status of a group from the Raft loop to all threads.</summary>
 // A cancelled source without a timer has no resources to release.
 #pragma warning disable CA1001
 internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState machine, ILogger logger)
@@ -35,7 +35,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
     /// </summary>
     public GroupStatus Topology { get; private set; } = Make(id, node, machine, LogIndex.Zero, isReady: false, DigestState.Agreed);
 
-    /// <summary>The status after the last step of the loop.</summary>
+    /// <summary>The status after the last step of the Raft loop.</summary>
     public GroupStatus Status
     {
         get
@@ -58,13 +58,13 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
     /// </summary>
     public CancellationToken Leadership => _leadership.Token;
 
-    /// <summary>Whether the last heartbeat has said that this member is to vote.</summary>
+    /// <summary>Whether the leader's last heartbeat said that this member is a voter, or will become one.</summary>
     public bool IsVotePlanned { get; set; }
 
     /// <summary>Called with the applied index in a heartbeat of the leader.</summary>
     public void Hear(LogIndex applied) => _goal = _goal?.Term == node.HardState.Term ? _goal : (node.HardState.Term, applied);
 
-    /// <summary>Updates the status from the core and the state machine, and signals the waiters if it has changed.</summary>
+    /// <summary>Updates the status from the Raft core and the state machine, and signals the waiters if it has changed.</summary>
     public void Publish(LogIndex applied, Term appliedTerm, bool serves, DigestState digests)
     {
         var before = Topology;
@@ -99,7 +99,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
 
         if (before.Leader != soft.Leader || before.Term != now.Term)
         {
-            // CancelAsync runs the callbacks of the token on the thread pool, not on the loop.
+            // CancelAsync runs the callbacks of the token on the thread pool, not on the Raft loop.
             var over = _leadership;
             _leadership = new CancellationTokenSource();
             _ = over.CancelAsync();

@@ -4,8 +4,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// Lets an idle node take several ticks at each wake-up, which costs far more than a tick. A node with peers still wakes up for each
-/// heartbeat. Owned by the loop.
+/// Lets an idle node process several ticks in one wake-up, because a wake-up costs far more than a tick. A node with peers still wakes up
+/// for each heartbeat. Owned by the Raft loop.
 /// </summary>
 /// <param name="tick">The interval of ticks.</param>
 internal sealed class TickPace(TimeSpan tick)

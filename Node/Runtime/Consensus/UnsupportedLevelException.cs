@@ -3,7 +3,10 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>The node has met a cluster level above its range. It stops, because it would compute another state than its peers.</summary>
+/// <summary>
+/// The node has met a cluster level (version of the replicated behaviour) that its release does not support. It stops, because it would
+/// compute a different state than its peers.
+/// </summary>
 internal sealed class UnsupportedLevelException(int level, Release own)
     : WetwareException(
         FailureReason.Unsupported,

@@ -14,12 +14,12 @@ internal sealed class ClusterAlert
     /// <summary>On a follower: whether the alert was set in the leader's last heartbeat.</summary>
     public bool IsHeard { get; set; }
 
-    /// <summary>Called on the loop when the alert begins.</summary>
+    /// <summary>Called on the Raft loop when the alert begins.</summary>
     public event Action? Raised;
 
-    /// <summary>Updates the alert at a tick of the loop.</summary>
+    /// <summary>Updates the alert at a tick of the Raft loop.</summary>
     /// <param name="isLeader">Whether this member leads.</param>
-    /// <param name="isKnown">Whether it knows of a trouble without a survey.</param>
+    /// <param name="isKnown">Whether this node already knows of a problem, without asking the other members.</param>
     public void Tick(bool isLeader, bool isKnown)
     {
         var before = IsRaised;

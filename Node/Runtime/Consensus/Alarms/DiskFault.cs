@@ -11,6 +11,6 @@ internal enum DiskFault : byte
     /// <summary>A write takes too long.</summary>
     Stalled = 2,
 
-    /// <summary>The disk works, but the member's log has committed entries that the leader lacks.</summary>
+    /// <summary>The disk works, but the member's log has committed entries that are not in the leader's log.</summary>
     Forked = 3,
 }

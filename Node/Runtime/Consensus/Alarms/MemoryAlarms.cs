@@ -1,6 +1,8 @@
 namespace Wetware.Host.Consensus.Alarms;
 
-/// <summary>What a node has no more memory for. Members send it in one byte with a <see cref="DiskFault"/>.</summary>
+/// <summary>
+/// The kinds of data for which a node has run out of memory. Members send these flags in one byte, together with a <see cref="DiskFault"/>.
+/// </summary>
 [Flags]
 internal enum MemoryAlarms : byte
 {

@@ -4,7 +4,7 @@ namespace Wetware.Host.Consensus.Alarms;
 
 /// <summary>
 /// Measures for how long the thread pool has run no new work, because the application blocks all its threads. It sends a probe only while
-/// other work waits, so an idle pool is not woken. Owned by the loop.
+/// other work waits, so an idle pool is not woken. Owned by the Raft loop.
 /// </summary>
 internal sealed class ThreadPoolMonitor : IWorkItem
 {

@@ -5,7 +5,7 @@ namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
 /// Starts an election without waiting for its timeout, when the leader's process has ended. The voters take turns, so that they do not
-/// split the vote. A wrong report does no harm: members that still hear the leader refuse the pre-vote. Owned by the loop.
+/// split the vote. A wrong report does no harm: members that still hear the leader refuse the pre-vote. Owned by the Raft loop.
 /// </summary>
 internal sealed class EarlyElection(GroupId group, RawNode node)
 {
@@ -20,7 +20,7 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
     private bool _isSecond;
 
     /// <summary>
-    /// The last request for a pre-vote, kept for two ticks. The core ignored it if this member still believed in the leader, so it is
+    /// The last request for a pre-vote, kept for two ticks. The Raft core ignored it if this member still believed in the leader, so it is
     /// replayed when the leader is reported down.
     /// </summary>
     private (Message Request, int TicksLeft) _asked;
@@ -31,8 +31,8 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
         _asked = (request, TicksPerRank);
         if (_ticksLeft > 0 && _isSecond && node.HardState.Term == _term && request.Index < node.LastIndex)
         {
-            // This member is second in turn, and has entries that the first candidate lacks. It cannot vote for that one, so it campaigns
-            // at once.
+            // This member is the second candidate, and its log is longer than the first one's. It cannot vote for the first, so it
+            // campaigns at once.
             _ticksLeft = 0;
             node.Campaign();
         }

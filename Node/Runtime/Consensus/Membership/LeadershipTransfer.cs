@@ -5,7 +5,7 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Membership;
 
-/// <summary>Transfers the leadership of a group from this node to the healthiest other voter. Owned by the loop.</summary>
+/// <summary>Transfers the leadership of a group from this node to the healthiest other voter. Owned by the Raft loop.</summary>
 internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members members)
 {
     /// <summary>The delay after a failed transfer. It ends with the term, so that a member that leads again can leave at once.</summary>
@@ -15,7 +15,7 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
     public void Tick()
     {
         _backoff.Ticks = _backoff.Term == node.HardState.Term ? Math.Max(0, _backoff.Ticks - 1) : 0;
-        // If most disks are full, another leader would not help, and the changes would disturb the removal of data.
+        // If a majority of the disks is full, another leader would not help, and changes of leader would disturb the removal of data.
         var isFutile = log.Trouble == DiskFault.Full && members.Hindrance is not null;
         if (log.Trouble != DiskFault.None && !isFutile && node.SoftState.Role == Role.Leader)
         {
@@ -31,7 +31,9 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
         }
     }
 
-    /// <summary>On an impaired leader: transfers the leadership to a voter with at least this health, if there is one.</summary>
+    /// <summary>
+    /// On a leader that should step down: transfers the leadership to a voter with at least this health, if there is one.
+    /// </summary>
     /// <returns>Whether a transfer has begun.</returns>
     public bool TryLeave(VoterHealth healthMin)
     {
@@ -40,15 +42,18 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
             return false;
         }
 
-        // Right after a quorum check, the core counts no voter as active, so none is found. Then there is no backoff, and the next tick
-        // tries again.
+        // Right after a quorum check, the Raft core counts no voter as active, so none is found. Then there is no backoff, and the next
+        // tick tries again.
         Transfer(healthMin);
         var ticks = members.Departure == Departure.None ? Limits.TransferTicks : Limits.StopTransferTicks;
         _backoff = (node.HardState.Term, node.Transferee == NodeId.None ? 0 : ticks);
         return _backoff.Ticks > 0;
     }
 
-    /// <summary>On the leader: asks the healthiest voter with most of the log to lead. Does nothing on other members.</summary>
+    /// <summary>
+    /// On the leader: transfers the leadership to the healthiest voter, preferring the one with the longest log. Does nothing on other
+    /// members.
+    /// </summary>
     public void Transfer(VoterHealth healthMin = VoterHealth.Unfit)
     {
         var next = ChooseSuccessor(node, members.Quorum, IsActive);
@@ -58,7 +63,10 @@ internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members m
         }
     }
 
-    /// <summary>The healthiest running voter with most of the log, other than the leader; none on a follower.</summary>
+    /// <summary>
+    /// The healthiest running voter other than the leader, preferring the one with the longest log; <c>NodeId.None</c> if there is none, or
+    /// on a follower.
+    /// </summary>
     public static NodeId ChooseSuccessor(RawNode node, QuorumMonitor quorum, Func<NodeId, bool> isRunning)
     {
         var next = NodeId.None;

@@ -9,13 +9,13 @@ internal enum MemberChangeReason
     /// <summary>A member has been silent for too long.</summary>
     Dead,
 
-    /// <summary>A machine returned with another data folder.</summary>
+    /// <summary>A host returned with another data folder.</summary>
     NewDisk,
 
     /// <summary>A learner is in a zone with too few voters.</summary>
     Zones,
 
-    /// <summary>A member stops gracefully.</summary>
+    /// <summary>A member is stopping gracefully, so its vote moves to another member.</summary>
     Handover,
 
     /// <summary>A member has left for good.</summary>

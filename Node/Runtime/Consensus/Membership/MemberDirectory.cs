@@ -13,8 +13,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// The members that configuration changes have named. Replicated together with the state machine. Changed only by the loop, in log order.
-/// Reading is safe for concurrent use.
+/// The members that configuration changes have named. Replicated together with the state machine. Changed only by the Raft loop, in log
+/// order. Reading is safe for concurrent use.
 /// </summary>
 internal sealed class MemberDirectory
 {
@@ -25,7 +25,7 @@ internal sealed class MemberDirectory
     private volatile ulong[] _histories = [];
     private volatile Multiaddr[] _places = [];
 
-    /// <summary>The directory of a new group with a history of its own and one member.</summary>
+    /// <summary>The directory of a new group with a new history id (see <c>History</c>) and one member.</summary>
     /// <param name="self">The member.</param>
     /// <param name="former">The directory of the group that the new one continues; null if there is none.</param>
     public static MemberDirectory Found(MemberInfo self, MemberDirectory? former = null)
@@ -65,19 +65,19 @@ internal sealed class MemberDirectory
     }
 
     /// <summary>
-    /// The addresses of former voters that no operator has removed, the newest last. A machine that has lost its disk may listen there
+    /// The addresses of former voters that no operator has removed, the newest last. A host that has lost its disk may listen there
     /// again without knowing its cluster, so the leader keeps contacting them.
     /// </summary>
     public IReadOnlyList<Multiaddr> Places => _places;
 
-    /// <summary>The terms of the applied entries. Must be used on the loop.</summary>
+    /// <summary>The terms of the applied entries. Must be used on the Raft loop.</summary>
     public TermHistory Terms { get; set; } = new([]);
 
     public MemberInfo? Find(NodeId node) => _members.GetValueOrDefault(node);
 
     public void Set(MemberInfo member) => _members[member.Node] = member;
 
-    /// <summary>Creates a core that only applies the configuration changes after a snapshot, for a log that is read offline.</summary>
+    /// <summary>Creates a Raft core that only applies the configuration changes after a snapshot, for a log that is read offline.</summary>
     public static RawNode TrackChanges(SnapshotMetadata start)
     {
         var storage = new MemoryStorage();
@@ -164,8 +164,8 @@ internal sealed class MemberDirectory
     }
 
     /// <summary>
-    /// Writes the history, all members in the order of their numbers, the removed members, the earlier histories, the places and the terms,
-    /// each list with its length first.
+    /// Writes the history, all members in the order of their numbers, the removed members, the earlier histories, the addresses of former
+    /// voters and the terms, each list with its length first.
     /// </summary>
     public void Save(IBufferWriter<byte> output)
     {

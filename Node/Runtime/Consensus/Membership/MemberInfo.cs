@@ -15,7 +15,8 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
     private const int FolderBits = 24;
 
     /// <summary>
-    /// Whether an operator has drained the member. Always false below cluster level 8, and once an order has let the member vote again.
+    /// Whether an operator has drained the member. Always false below cluster level 8 (an older version of the replicated behaviour), and
+    /// once an operator has let the member vote again.
     /// </summary>
     public bool IsDrained
     {
@@ -25,7 +26,8 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
 
     /// <summary>
     /// Returns the member number of a peer with a data folder: five bytes from the end of its id, which come from a hash or a public key,
-    /// and three bytes of the folder's incarnation. With another folder, it is another member, because it has lost its promises.
+    /// and three bytes of the folder's incarnation, a random number that is chosen when its log is created. With another folder, the peer
+    /// is another member, because it has forgotten its Raft votes and acknowledged entries.
     /// </summary>
     public static NodeId NodeOf(in PeerId peer, ulong incarnation)
     {

@@ -19,7 +19,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// <param name="group">The group.</param>
 /// <param name="self">This node.</param>
 /// <param name="dialer">Opens connections to other nodes.</param>
-/// <param name="learn">Learns from a node what this one must know before it is a member.</param>
+/// <param name="learn">Fetches from a member what this node must know before it joins, such as revocations and the policy.</param>
 /// <param name="report">Receives why this node is not a member or has no leader; null when it is a member with a leader.</param>
 /// <param name="isExplained">Whether the node already tells an operator why it is not a member or has no leader.</param>
 /// <param name="logger">The log.</param>
@@ -78,7 +78,10 @@ internal sealed class MemberJoiner(
     /// <summary>Why a removed node is not admitted.</summary>
     public static string RemovalNote(PeerId peer) => $"an operator removed this node; 'ww member add {peer}' lets it back in";
 
-    /// <summary>The condition of a removed node. Its cluster is sound, so a recovery would only found a second one.</summary>
+    /// <summary>
+    /// The health condition of a removed node. Its advice is not to recover: the cluster still works, so a recovery would create a second
+    /// one.
+    /// </summary>
     public static HealthCondition Removal(MemberInfo member) =>
         new(ConditionKind.NotJoined, new(GroupInfo.First), Outside + RemovalNote(member.Peer))
         {
@@ -122,8 +125,8 @@ internal sealed class MemberJoiner(
             left = timeout - retry.Elapsed;
             var wait = retry.NextDelay();
             var isLast = !round.IsWorthWaiting || left <= wait;
-            // Members may have found this node by gossip, and then it needs none of the addresses. That does not count if an address was
-            // answered by the wrong peer, through which this node must not join.
+            // Members may have found this node by gossip, and then it needs none of the addresses. But if the wrong peer answered at an
+            // address, that peer may be the one that found this node, and the node must not join through it.
             if (!round.HasMetOther && await isExpected(isLast).ConfigureAwait(false))
             {
                 return;

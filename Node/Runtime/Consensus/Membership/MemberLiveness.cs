@@ -7,8 +7,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// Tracks how long each member has been silent, in ticks, and which members stop or have lost acknowledged entries. Used on the leader.
-/// A new leader starts from zero. Owned by the loop.
+/// Tracks how long each member has been silent, in ticks, and which members are stopping or have lost acknowledged entries. Used on the
+/// leader. A new leader starts from zero. Owned by the Raft loop.
 /// </summary>
 internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger)
 {

@@ -3,8 +3,8 @@ namespace Wetware.Host.Consensus.Membership;
 /// <summary>The rules for replacing members.</summary>
 /// <param name="DeadTicks">The number of silent ticks after which a member counts as dead and a learner replaces it.</param>
 /// <param name="GoneTicks">
-/// The number of silent ticks after which a member gives way to a node with its identity or address, which is the same machine with another
-/// disk.
+/// The number of silent ticks after which a member is replaced by a new one with the same peer id or addresses, which is the same host with
+/// another disk.
 /// </param>
 /// <param name="ZoneOf">Returns the zone of a member, whose nodes can fail together; empty if it is unknown.</param>
 internal sealed record MemberPolicy(int DeadTicks, int GoneTicks, Func<MemberInfo, string> ZoneOf)

@@ -9,8 +9,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// The members of a group: admits new nodes as learners, proposes the planned changes, carries out an operator's orders, and keeps the
-/// directory equal to the configuration. Owned by the loop.
+/// The members of a group: admits new nodes as learners, proposes the planned changes, carries out the changes that an operator requests
+/// (orders), and keeps the directory of members' identities in line with the Raft configuration. Owned by the Raft loop.
 /// </summary>
 internal sealed class Members
 {
@@ -53,7 +53,7 @@ internal sealed class Members
         set => _watch.Own = value;
     }
 
-    /// <summary>Called on the leader at each tick while a member is stopping, and on all when the members have changed.</summary>
+    /// <summary>Raised on the leader at each tick while a member is stopping, and on every replica when the members have changed.</summary>
     public event Action? Unsettled;
 
     /// <inheritdoc cref="QuorumMonitor.CanDrain"/>

@@ -9,7 +9,7 @@ namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
 /// Determines the next change of the members, on the leader. Changes are made one at a time. They use a joint configuration if a voter
-/// leaves, and never leave fewer running voters than a majority. Owned by the loop.
+/// leaves, and never leave fewer running voters than a majority. Owned by the Raft loop.
 /// </summary>
 internal sealed class MembershipPlanner(
     RawNode node,
@@ -28,7 +28,10 @@ internal sealed class MembershipPlanner(
     /// <summary>Whether a running member is stopping.</summary>
     public bool HasStoppingMember => watch.HasDepartures && node.ConfState.Voters.Concat(node.ConfState.Learners).Any(IsStopping);
 
-    /// <summary>Whether a member votes, or gets a vote once it has caught up. Otherwise, it is a spare.</summary>
+    /// <summary>
+    /// Whether a member is a voter, or will become one once it has caught up. Otherwise, it stays a spare: a learner that stands by for a
+    /// vote.
+    /// </summary>
     public bool PlansVoteFor(NodeId member) =>
         node.ConfState.Voters.Contains(member) || (directory.Find(member) is { Votes: true } learner && HasPlaceFor(learner));
 
@@ -69,7 +72,8 @@ internal sealed class MembershipPlanner(
         || (watch.SilentTicks(member) < policy.GoneTicks && node.TryProgress(member, out var progress) && progress.Match > LogIndex.Zero);
 
     /// <summary>
-    /// Whether this leader knows which members are running: it has heard from all of them, or has led for long enough to miss the others.
+    /// Whether this leader knows which members are running: it has heard from all of them, or has led for long enough to count the silent
+    /// ones as down.
     /// </summary>
     public bool KnowsWhoIsUp =>
         watch.LeadingTicks >= policy.GoneTicks || (node.ConfState.Voters.All(IsUp) && node.ConfState.Learners.All(IsUp));
@@ -109,7 +113,7 @@ internal sealed class MembershipPlanner(
         new(ConfChangeTransition.Auto, [new ConfChangeSingle(type, member)], info?.Encode() ?? default);
 
     /// <summary>
-    /// Replaces the old member of a machine that has lost its disk, and has joined again as a learner with a new member number.
+    /// Replaces the old member of a host that has lost its disk, and has joined again as a learner with a new member number.
     /// </summary>
     private PlannedChange? TakePlaces()
     {
@@ -159,7 +163,7 @@ internal sealed class MembershipPlanner(
             return null;
         }
 
-        // A learner whose machine still has a vote under its old member number gets that vote later. If it got a new one, the dead member
+        // A learner whose host still has a vote under its old member number gets that vote later. If it got a new one, the dead member
         // would remain as an additional voter.
         var chosen = Fit()
             .Where(learner => !SucceedsVoter(learner))
@@ -175,7 +179,9 @@ internal sealed class MembershipPlanner(
             : null;
     }
 
-    /// <summary>The voters that the next step of growth adds. While a voter is down or stops, learners are reserved to replace it.</summary>
+    /// <summary>
+    /// The voters that the next step of growth adds. While a voter is down or stopping, learners are reserved to replace it.
+    /// </summary>
     private int CountVacancies()
     {
         var voters = node.ConfState.Voters;
@@ -200,7 +206,8 @@ internal sealed class MembershipPlanner(
     private bool IsStopping(NodeId member) => IsUp(member) && watch.DepartureOf(member) != Departure.None;
 
     /// <summary>
-    /// Takes the vote of a member that stops. It stays as a learner, so that it serves its application to the end, and returns as a spare.
+    /// Moves the vote away from a stopping member. The member stays as a learner, so that it serves its application until it stops, and is
+    /// a spare after its restart.
     /// </summary>
     private PlannedChange? HandOver()
     {
@@ -284,7 +291,7 @@ internal sealed class MembershipPlanner(
     {
         foreach (var learner in node.ConfState.Learners)
         {
-            // A silent learner is removed early if its machine has returned with another disk, and votes under a new member number.
+            // A silent learner is removed early if its host has returned with another disk, and votes under a new member number.
             var silent = watch.SilentTicks(learner);
             if (silent >= policy.DeadTicks || (silent >= policy.GoneTicks && IsSucceeded(learner)))
             {
@@ -342,7 +349,7 @@ internal sealed class MembershipPlanner(
 
     /// <summary>
     /// Whether two members are the same peer, or have exactly the same addresses, where two processes cannot listen. Some common addresses
-    /// prove nothing, because many machines have the same addresses in virtual networks.
+    /// prove nothing, because many hosts have the same addresses in virtual networks.
     /// </summary>
     public static bool IsSameMachine(MemberInfo one, MemberInfo other) =>
         one.Node != other.Node && (one.Peer == other.Peer || Endpoints.AreSame(one.Addresses, other.Addresses));

@@ -7,7 +7,7 @@ namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
 /// Performs the membership changes that an operator requests, on the leader. A request describes the desired state, not a step: the leader
-/// compares it with the current state, takes the next step, and is asked again. Owned by the loop.
+/// compares it with the current state, takes the next step, and is asked again. Owned by the Raft loop.
 /// </summary>
 internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, MembershipPlanner plan, QuorumMonitor quorum)
 {
@@ -153,7 +153,8 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             return Verdict.Refused($"member {voter} cannot lead: it is silent");
         }
 
-        // A leader with a full disk has just handed over. Its successor would hand back, because it has not heard of that disk yet.
+        // Wait for the voter's report of its disk. It may have just handed over because that disk is full, and this new leader would
+        // otherwise hand the leadership straight back.
         if (!quorum.HasReported(voter))
         {
             return Verdict.Waits($"member {voter} has not answered a heartbeat of this leader yet");
@@ -170,8 +171,8 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
     }
 
     /// <summary>
-    /// Marks a member as drained, and then moves its vote to a spare. Without a spare, an even number of voters shrinks by one, which
-    /// tolerates as many failures. With an odd number, the member keeps its vote, and the order counts as done.
+    /// Marks a member as drained, and then moves its vote to a learner. Without a suitable learner, an even number of voters shrinks by
+    /// one, which tolerates as many failures. With an odd number, the member keeps its vote, and the order counts as done.
     /// </summary>
     private Verdict Drain(NodeId member)
     {
@@ -218,8 +219,8 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
 
     private Verdict TransferAway()
     {
-        // This uses IsUp and not the core's flag for recent activity, which is cleared at each quorum check. Otherwise, the order could be
-        // refused for good at just that moment.
+        // This uses IsUp and not the Raft core's flag for recent activity, which is cleared at each quorum check. Otherwise, the order
+        // could be refused for good at just that moment.
         var next = LeadershipTransfer.ChooseSuccessor(node, quorum, plan.IsUp);
         if (next == NodeId.None)
         {

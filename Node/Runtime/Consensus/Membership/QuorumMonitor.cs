@@ -10,10 +10,10 @@ namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
 /// On the leader: detects that no majority can store commands although most voters answer, because their disks are full or hang. Members
-/// report that in their answers to heartbeats. Owned by the loop, except for <see cref="Hindrance"/>.
+/// report that in their answers to heartbeats. Owned by the Raft loop, except for <see cref="Hindrance"/>.
 /// </summary>
 /// <param name="group">The group.</param>
-/// <param name="node">The core.</param>
+/// <param name="node">The Raft core.</param>
 /// <param name="watch">Knows which members are silent.</param>
 /// <param name="goneTicks">The number of ticks after which a silent member does not count.</param>
 /// <param name="logger">The log.</param>
@@ -67,7 +67,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     /// <summary>Whether a member has told this leader about its disk, which each answer to a heartbeat does.</summary>
     public bool HasReported(NodeId member) => _reported.Contains(member);
 
-    /// <summary>How well another voter could lead.</summary>
+    /// <summary>Rates how suitable another voter is as the next leader.</summary>
     public VoterHealth HealthOf(NodeId voter) =>
         !_reported.Contains(voter) || !CanStore(voter) ? VoterHealth.Unfit
         : watch.DepartureOf(voter) != Departure.None ? VoterHealth.Stopping

@@ -8,8 +8,8 @@ namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
 /// Delays the election of a node whose data folder says that it is the only voter, because the folder may be a copy from before others
-/// joined. The node first asks the peers that it knows whether they continue the same group. If the folder was not in use until now, it
-/// also gives the leader of such a group time to reach it.
+/// joined. The node first asks its known peers whether they run the same group with other voters. If the folder has not been in use
+/// recently, it also gives the leader of such a group time to reach it.
 /// </summary>
 /// <param name="group">The group.</param>
 /// <param name="last">The last entry in the folder when the node started.</param>
@@ -41,7 +41,7 @@ internal sealed class SingleVoterGuard(
     /// </summary>
     private static readonly TimeSpan s_recent = s_interval * 3;
 
-    /// <summary>Called on the loop when the member may lead.</summary>
+    /// <summary>Called on the Raft loop when the member may lead.</summary>
     public Action? Allowed { get; init; }
 
     /// <summary>Whether a leader could know an address of this node. Otherwise, the node does not wait for one.</summary>
@@ -50,7 +50,7 @@ internal sealed class SingleVoterGuard(
     private bool IsAlone => group.Status.Voters is [var only] && only == group.Status.Node;
 
     /// <summary>Decides whether the group may lead alone, and then records from time to time that it does.</summary>
-    /// <param name="loop">The loop of the group.</param>
+    /// <param name="loop">The Raft loop of the group.</param>
     /// <param name="known">The addresses of other nodes.</param>
     /// <param name="isFresh">Whether this node has just founded the group or joined it. Then its folder cannot be a copy.</param>
     /// <param name="stop">Ends the work.</param>
@@ -120,7 +120,7 @@ internal sealed class SingleVoterGuard(
     }
 
     /// <summary>
-    /// Whether the node at an address continues the same group with other voters, and has committed entries that this node lacks. The
+    /// Whether the node at an address continues the same group with other voters, and has committed entries beyond this node's log. The
     /// second condition excludes a removed member, which still knows other voters but has nothing newer.
     /// </summary>
     private async Task<bool> ContinuesAsync(Multiaddr address, CancellationToken limit) =>

@@ -5,8 +5,9 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// Moves a placed group to its wanted voters, on the leader. A new member catches up as a learner before an old one leaves. Every step is
-/// safe by itself, so the wanted voters and the leader can change at any time. Owned by the loop.
+/// On the leader of a Raft group other than group 1: changes its voters to the ones that the placement planner wants. A new member catches
+/// up as a learner before an old one leaves. Every step is safe by itself, so the wanted voters and the leader can change at any time.
+/// Owned by the Raft loop.
 /// </summary>
 internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, QuorumMonitor quorum)
 {
@@ -16,7 +17,7 @@ internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, Quor
 
     /// <summary>
     /// Takes the next step towards the wanted voters, the first of which should lead, and the wanted learners (spares). Must be called on
-    /// the loop.
+    /// the Raft loop.
     /// </summary>
     /// <returns>The applied index once they are the only members. Otherwise, zero and what the leader waits for.</returns>
     public (LogIndex Index, string Note) Step(IReadOnlyList<MemberInfo> wanted, IReadOnlyList<MemberInfo> spares) =>
@@ -71,7 +72,7 @@ internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, Quor
             : Verdict.Waits($"no majority would be running without member {leaves}");
     }
 
-    /// <summary>Adds a learner, after an empty entry.</summary>
+    /// <summary>Proposes an empty entry, and then a change that adds a learner.</summary>
     /// <remarks>
     /// A node that deleted its replica when a move ended at index 50 has marked that with index 51, and ignores snapshots up to 51. With
     /// the empty entry at 51, the change is at 52 or later, and so is the snapshot that the node gets.

@@ -19,7 +19,7 @@ internal sealed class ClockMonitor(TimeProvider system, ILogger logger)
     private long _zero = system.GetUtcNow().ToUnixTimeMilliseconds();
     private long _told;
 
-    /// <summary>The time of the system's clock at the start of the loop's clock, in Unix milliseconds.</summary>
+    /// <summary>The time of the system's clock at the start of the Raft loop's clock, in Unix milliseconds.</summary>
     public ulong Zero => (ulong)Math.Max(0, _zero);
 
     /// <summary>Compares both clocks.</summary>
@@ -37,7 +37,7 @@ internal sealed class ClockMonitor(TimeProvider system, ILogger logger)
     }
 
     /// <summary>Compares the system's clock with the time of the cluster.</summary>
-    /// <param name="zero">The time of the cluster at the start of the loop's clock.</param>
+    /// <param name="zero">The time of the cluster at the start of the Raft loop's clock.</param>
     public void Compare(ulong zero)
     {
         var difference = _zero - (long)zero;

@@ -3,11 +3,12 @@ using Wetware.Core;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// The time with which a leader stamps commands, in Unix milliseconds. It advances with the loop's clock, even if the system's clock is
-/// set. Members receive the leader's time with its heartbeats, and continue it when they lead. A member that has had no leader since its
-/// start gets the time from its voters. Invariant: once it is known, it never goes back between two heartbeats. Owned by the loop.
+/// The time with which a leader stamps commands, in Unix milliseconds. It advances with the Raft loop's clock, even if the system's clock
+/// is set. Members receive the leader's time with its heartbeats, and continue from it when they become the leader. A member that has had
+/// no leader since its start gets the time from its voters. Invariant: once it is known, it never goes back between two heartbeats. Owned
+/// by the Raft loop.
 /// </summary>
-/// <param name="zero">The time of the system's clock at the start of the loop's clock.</param>
+/// <param name="zero">The time of the system's clock at the start of the Raft loop's clock.</param>
 internal sealed class CommandClock(ulong zero)
 {
     /// <summary>
@@ -26,11 +27,11 @@ internal sealed class CommandClock(ulong zero)
     /// </summary>
     public bool IsKnown { get; private set; }
 
-    /// <summary>Returns the time at a moment of the loop's clock, and changes nothing.</summary>
+    /// <summary>Returns the time at a moment of the Raft loop's clock, and changes nothing.</summary>
     public ulong Peek(long at) => (ulong)Math.Max(0, _zero + at);
 
     /// <summary>Returns the current time, which is never before the latest command.</summary>
-    /// <param name="now">The time on the loop's clock.</param>
+    /// <param name="now">The time on the Raft loop's clock.</param>
     /// <param name="applied">The latest time of an applied command.</param>
     public ulong Read(long now, ulong applied)
     {

@@ -6,10 +6,12 @@ using Wetware.Rpc;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// Resumes the callers of the proposals that one turn of the loop has completed, each as its <see cref="Resumption"/> says. Most are
-/// resumed in batches, because a thousand single work items would cost more than the proposals. Filled by the loop.
+/// Resumes the callers of the proposals that one turn (iteration) of the Raft loop has completed, each as its <see cref="Resumption"/>
+/// says. Most are resumed in batches, because a thousand single work items would cost more than the proposals. Filled by the Raft loop.
 /// </summary>
-/// <param name="guard">That of the node. After an exception in a batch, its other waiters would never continue.</param>
+/// <param name="guard">
+/// Stops the node if resuming a batch throws. After an exception in a batch, its other waiters would never continue.
+/// </param>
 internal sealed class Completions(Guard guard)
 {
     /// <summary>The size of a batch: small enough that a slow waiter delays few others.</summary>
@@ -74,7 +76,7 @@ internal sealed class Completions(Guard guard)
         Resume();
         if (_inline.Count > 0)
         {
-            // The answers to one client leave together.
+            // Batch the answers, so that those to one client are sent together.
             using var answers = AnswerBatch.Begin();
             _inline.ForEach(static proposal => proposal.Resume());
             _inline.Clear();

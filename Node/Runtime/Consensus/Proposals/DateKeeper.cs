@@ -11,7 +11,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// <summary>
 /// Keeps track of how the replicated clock of a group relates to the calendar (<see cref="ClockState"/>). Followers report their system
 /// clocks. The leader proposes a command with the current date, ahead of all others, when a majority disagrees with the recorded date, or
-/// when the last command is old. Owned by the loop.
+/// when the last command is old. Owned by the Raft loop.
 /// </summary>
 internal sealed class DateKeeper(RawNode node, IReplicatedState machine, CommandClock clock, DatePolicy policy)
 {
@@ -34,7 +34,7 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
 
     public ulong SystemTime(long now) => policy.SystemZero() + (ulong)now;
 
-    /// <summary>Handles the system time in a follower's answer.</summary>
+    /// <summary>Records the system time that a follower reports in its answer.</summary>
     public void Hear(NodeId member, ulong time, long now)
     {
         ForgetOutdated();
@@ -56,8 +56,8 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
     /// <summary>
     /// On the leader: returns a proposal that records the date and must precede all other commands; null if none is needed.
     /// </summary>
-    /// <param name="time">Its stamp.</param>
-    /// <param name="now">The time on the loop's clock.</param>
+    /// <param name="time">The replicated time with which the proposal will be stamped.</param>
+    /// <param name="now">The time on the Raft loop's clock.</param>
     /// <param name="isUrgent">Whether other commands are about to follow, so that it cannot wait for a replay or for reports.</param>
     public Proposal? Next(ulong time, long now, bool isUrgent)
     {
@@ -103,8 +103,8 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
     }
 
     /// <summary>
-    /// Corrects the expected system time at the start of the loop's clock, but only as far as a majority of the voters agrees. Returns null
-    /// if no majority has reported.
+    /// Corrects the expected system time at the start of the Raft loop's clock, but only as far as a majority of the voters agrees. Returns
+    /// null if no majority has reported.
     /// </summary>
     private long? Agreed(long expected)
     {

@@ -8,8 +8,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// Decides what is still written to full disks. The rest of the current segment is a reserve for commands that remove data. Without them,
-/// the disks would stay full. Owned by the loop.
+/// Decides which commands are still accepted when disks are full. The unused rest of the log's current segment is a reserve for commands
+/// that remove data. Without them, the disks would stay full. Owned by the Raft loop.
 /// </summary>
 internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskState log, Members members)
 {
@@ -55,7 +55,7 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskSt
             : null;
     }
 
-    /// <summary>Whether a refused command is likely to pass in a moment, so that its client should retry.</summary>
+    /// <summary>Whether a refused command is likely to be accepted in a moment, so that its client should retry.</summary>
     public bool WillHaveRoom(ReadOnlyMemory<byte> command) =>
         log.Trouble == DiskFault.Full && log.IsMakingRoom && machine.EffectOf(command) != SpaceEffect.Fills;
 

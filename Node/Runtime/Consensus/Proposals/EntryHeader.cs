@@ -7,7 +7,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// the leader's time in Unix milliseconds. All are little-endian. The proposer recognizes its own entries by the first two.
 /// </summary>
 /// <param name="Process">The server id of the proposing process.</param>
-/// <param name="Number">Its number there.</param>
+/// <param name="Number">The number of the proposal within that process.</param>
 internal readonly record struct EntryHeader(ulong Process, ulong Number)
 {
     public const int Bytes = 24;

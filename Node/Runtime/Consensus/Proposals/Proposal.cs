@@ -5,8 +5,8 @@ using Wetware.Protocol;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// A proposal that waits for its outcome. The loop that took it completes it exactly once, and its caller awaits it at most once. It is
-/// reused when both have released it.
+/// A proposal that waits for its outcome. The Raft loop that accepted it completes it exactly once, and its caller awaits it at most once.
+/// It is reused when both have released it.
 /// </summary>
 internal sealed class Proposal : Completion<Outcome>
 {
@@ -19,11 +19,11 @@ internal sealed class Proposal : Completion<Outcome>
 
     /// <param name="payload">Room for the header, and the command.</param>
     /// <param name="header">The header of its entry.</param>
-    /// <param name="deadline">When to stop waiting, in milliseconds of the loop's clock.</param>
+    /// <param name="deadline">When to stop waiting, in milliseconds of the Raft loop's clock.</param>
     public Proposal(Memory<byte> payload, EntryHeader header, long deadline) =>
         Fill(payload[Math.Min(payload.Length, EntryHeader.Bytes)..], header, deadline);
 
-    /// <summary>The caller's bytes. The loop copies them into the entry, and must not read them after the outcome.</summary>
+    /// <summary>The caller's bytes. The Raft loop copies them into the entry, and must not read them after the outcome.</summary>
     public ReadOnlyMemory<byte> Command { get; private set; }
 
     public EntryHeader Header { get; private set; }
@@ -35,7 +35,7 @@ internal sealed class Proposal : Completion<Outcome>
 
     public bool IsDone { get; private set; }
 
-    /// <summary>The outcome, once <see cref="IsDone"/> is true. Must be read on the loop.</summary>
+    /// <summary>The outcome, once <see cref="IsDone"/> is true. Must be read on the Raft loop.</summary>
     public Outcome Outcome { get; private set; }
 
     public static Proposal Rent(
@@ -62,7 +62,7 @@ internal sealed class Proposal : Completion<Outcome>
         }
     }
 
-    /// <summary>Sets the outcome. Further calls have no effect. Must be called on the loop.</summary>
+    /// <summary>Sets the outcome. Further calls have no effect. Must be called on the Raft loop.</summary>
     public void Complete(in Outcome outcome)
     {
         if (IsDone)
@@ -82,7 +82,7 @@ internal sealed class Proposal : Completion<Outcome>
         }
     }
 
-    /// <summary>Completes and releases a proposal that no loop has taken.</summary>
+    /// <summary>Completes and releases a proposal that the Raft loop has never accepted.</summary>
     public void Abort(in Outcome outcome)
     {
         Decide(outcome);
@@ -90,7 +90,7 @@ internal sealed class Proposal : Completion<Outcome>
         Release();
     }
 
-    /// <summary>Releases the proposal. The loop and the waiter each call this once.</summary>
+    /// <summary>Releases the proposal. The Raft loop and the waiter each call this once.</summary>
     public void Release()
     {
         if (Interlocked.Decrement(ref _holders) == 0 && _completions is not null)

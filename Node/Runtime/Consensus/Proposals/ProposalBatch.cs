@@ -34,9 +34,9 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
     public void Prepend(Proposal proposal) => _arrived.Insert(0, proposal);
 
     /// <summary>
-    /// Appends the waiting proposals to the log. Those that the core does not accept end as dropped, and are never applied.
+    /// Appends the waiting proposals to the log. Those that the Raft core does not accept end as dropped, and are never applied.
     /// </summary>
-    /// <param name="time">What all of them are stamped with.</param>
+    /// <param name="time">The time with which all of them are stamped.</param>
     /// <param name="refusal">Why this member serves no client; null if it does.</param>
     public void Propose(ulong time, HealthCondition? refusal)
     {

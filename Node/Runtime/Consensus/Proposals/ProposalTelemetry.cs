@@ -28,7 +28,7 @@ internal readonly struct ProposalTelemetry : IDisposable
         return new ProposalTelemetry(span);
     }
 
-    /// <summary>The proposal has its outcome.</summary>
+    /// <summary>Records the outcome and the duration of the proposal.</summary>
     /// <returns>The outcome.</returns>
     public Outcome End(Outcome outcome)
     {

@@ -1,6 +1,6 @@
 namespace Wetware.Host.Consensus.Proposals;
 
-/// <summary>Where the code continues that waits for a command or a query.</summary>
+/// <summary>The thread on which the caller of a command or a query continues after its await.</summary>
 internal enum Resumption
 {
     /// <summary>On the thread pool, one after another with other waiters. For many callers that do not block.</summary>

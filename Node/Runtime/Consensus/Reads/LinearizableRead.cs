@@ -7,10 +7,10 @@ internal sealed class LinearizableRead : PendingRead
 {
     private readonly TaskCompletionSource<LogIndex> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <param name="deadline">When to stop waiting, in milliseconds of the loop's clock.</param>
+    /// <param name="deadline">When to stop waiting, in milliseconds of the Raft loop's clock.</param>
     public LinearizableRead(long deadline) => Deadline = deadline;
 
-    /// <summary>An action to run on the loop at the moment when the state can be read, before <see cref="Done"/> completes.</summary>
+    /// <summary>An action to run on the Raft loop at the moment when the state can be read, before <see cref="Done"/> completes.</summary>
     public Action? OnLoop { get; init; }
 
     public Task<LogIndex> Done => _done.Task;

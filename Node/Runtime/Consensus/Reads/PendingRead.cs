@@ -2,10 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Host.Consensus.Reads;
 
-/// <summary>A read that waits until this replica can answer it linearizably. Owned by the loop.</summary>
+/// <summary>A read that waits until this replica can answer it linearizably. Owned by the Raft loop.</summary>
 internal abstract class PendingRead
 {
-    /// <summary>When to stop waiting, in milliseconds of the loop's clock.</summary>
+    /// <summary>When to stop waiting, in milliseconds of the Raft loop's clock.</summary>
     public long Deadline { get; set; }
 
     /// <summary>When to ask again, because an answer may never arrive.</summary>
@@ -20,7 +20,7 @@ internal abstract class PendingRead
     /// <summary>The index that must be applied; zero while it is unknown.</summary>
     public LogIndex Index { get; set; }
 
-    /// <summary>Called on the loop at the moment at which the state can be read. If it throws, <see cref="Fail"/> follows.</summary>
+    /// <summary>Called on the Raft loop at the moment at which the state can be read. If it throws, <see cref="Fail"/> follows.</summary>
     public abstract void Complete();
 
     public abstract void Fail(Exception failure);

@@ -3,8 +3,10 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Reads;
 
-/// <summary>Reads that wait until the leader returns their index, and until that index has been applied here. Owned by the loop.</summary>
-/// <param name="node">The core that is asked.</param>
+/// <summary>
+/// Reads that wait until the leader returns their index, and until that index has been applied here. Owned by the Raft loop.
+/// </summary>
+/// <param name="node">The Raft core that is asked.</param>
 /// <param name="retryMilliseconds">The time after which to ask again, because an answer may never arrive.</param>
 /// <param name="from">
 /// The number before the first read. No number of an earlier run of this node may be reused, because its answers may still arrive.
@@ -42,7 +44,7 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
             var read = _waiting[i];
             if (read.Index != LogIndex.Zero && read.Index <= applied)
             {
-                // The read is removed only afterwards. If its action throws, the loop ends, and must still find the read to fail it.
+                // The read is removed only afterwards. If its action throws, the Raft loop ends, and must still find the read to fail it.
                 read.Complete();
                 _waiting.RemoveAt(i);
             }

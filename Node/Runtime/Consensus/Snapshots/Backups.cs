@@ -7,7 +7,7 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>Provides copies of groups' states while the groups continue. Safe for concurrent use.</summary>
-/// <param name="loop">The loop of the groups.</param>
+/// <param name="loop">The Raft loop of the groups.</param>
 /// <param name="snapshots">Where the copies are.</param>
 /// <param name="timeout">How long a leader is awaited.</param>
 /// <param name="bytesPerSecond">The maximum rate of all backups together.</param>
@@ -107,8 +107,8 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
         loop.Find(id) ?? throw new WetwareException(FailureReason.NotFound, $"this node has no group {id}");
 
     /// <summary>
-    /// The counter of open copies for a group. One backup opens a copy of every group, so the placement groups have a counter and a limit
-    /// apart from the first group.
+    /// The counter of open copies for a group. One backup opens a copy of every group, so group 1 has one counter and limit, and all other
+    /// groups share a second one.
     /// </summary>
     private ref int CountOf(GroupId id) => ref id == GroupInfo.First ? ref _open : ref _openParts;
 }

@@ -31,7 +31,9 @@ internal sealed class CatchUpRetention(RawNode node)
     }
 
     /// <summary>The first entry that a member will need after the snapshot that it is receiving; zero if there is none.</summary>
-    /// <param name="isLarge">Whether a snapshot is much larger than the log. Then members that are only behind count too.</param>
+    /// <param name="isLarge">
+    /// Whether a snapshot is much larger than the log. Then members that are merely behind, and receive no snapshot, count too.
+    /// </param>
     public LogIndex FindNext(bool isLarge)
     {
         var needed = LogIndex.Zero;

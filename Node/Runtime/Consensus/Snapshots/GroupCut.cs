@@ -4,7 +4,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>
 /// A leader's part in a backup that shows all groups at one moment (a consistent cut). It pauses its group, and captures the state once all
-/// groups have paused. Owned by the loop.
+/// groups have paused. Owned by the Raft loop.
 /// </summary>
 /// <remarks>
 /// Let T be the moment at which the last group has paused. A linearizable read after T shows that the state has every entry that was
@@ -54,7 +54,7 @@ internal sealed class GroupCut(RaftGroup group)
         return !group.Snapshots.IsStoring;
     }
 
-    /// <param name="until">When the pause ends by itself, on the loop's clock.</param>
+    /// <param name="until">When the pause ends by itself, on the Raft loop's clock.</param>
     /// <returns>False if this member does not lead, or the cut has ended.</returns>
     public bool TryPause(long until)
     {
@@ -112,7 +112,7 @@ internal sealed class GroupCut(RaftGroup group)
         }
     }
 
-    /// <summary>Lets the group go on as before, after any step.</summary>
+    /// <summary>Ends the cut at any step: resumes the group, and releases the captured state and the reservation.</summary>
     public void End()
     {
         if (_step == Step.Paused)

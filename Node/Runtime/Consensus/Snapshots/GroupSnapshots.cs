@@ -62,7 +62,7 @@ internal sealed class GroupSnapshots(
     // The bytes that the last snapshot wrote to its own file, without the payload files that it only refers to.
     private long _writtenBytes;
 
-    // Bytes of the log that only members which catch up need. Another snapshot would not remove them.
+    // Bytes of the log that are kept only for members that are catching up. Another snapshot would not remove them.
     private long _lentBytes;
     private LogIndex _appliedAtTick;
     private bool _isCompacting;
@@ -72,12 +72,13 @@ internal sealed class GroupSnapshots(
     private int _retryTicks;
     private uint _failedAt;
 
-    // The members at the last snapshot; null if that one failed. A placement group takes a new snapshot whenever they change. Say node 3
-    // deletes its replica at index 50, and gets the group back at 60. It ignores a snapshot at 40, which is from before it left.
+    // The members at the last snapshot; null if that one failed. A placement group (any group except group 1) takes a new snapshot whenever
+    // they change. Say node 3 deletes its replica at index 50, and gets the group back at 60. It ignores a snapshot at 40, which is from
+    // before it left.
     private ConfState? _members = node.ConfState;
 
     /// <summary>
-    /// How far the next snapshot has come. Invariant: there is at most one, because a machine allows one capture at a time.
+    /// How far the next snapshot has come. Invariant: there is at most one, because the state machine allows one capture at a time.
     /// </summary>
     private enum Stage
     {
@@ -132,7 +133,7 @@ internal sealed class GroupSnapshots(
 
     private bool IsRetryDue => HasFailed && log.Trouble == DiskFault.None && _ticks - _failedAt >= _retryTicks;
 
-    // The state has become smaller, but the machine still uses the old amount of memory.
+    // Whether the idle state machine holds far more memory than its state needs, as after the state has shrunk.
     private bool IsSlack =>
         _policy.IsAtRest
         && machine.SharedBytes == 0
@@ -195,12 +196,12 @@ internal sealed class GroupSnapshots(
         _appliedAtTick = applied;
     }
 
-    /// <summary>Replaces the state by that of a snapshot, before the loop has started.</summary>
+    /// <summary>Replaces the state by that of a snapshot, before the Raft loop has started.</summary>
     public void Load(Snapshot snapshot, IStoredBytes state) => Read(snapshot, state)();
 
     /// <summary>Applies a leader's snapshot that the log has just installed. It is read on another thread.</summary>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="then">Called on the loop when the state is that of the snapshot.</param>
+    /// <param name="then">Called on the Raft loop when the state is that of the snapshot.</param>
     public void Install(Snapshot snapshot, Action then) => log.LoadSnapshot(id, snapshot, state =>
         {
             var place = Read(snapshot, state);
@@ -218,7 +219,9 @@ internal sealed class GroupSnapshots(
     /// can send nonsense, after which this node could neither continue nor start again.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="then">Called on the loop, with the reason if the snapshot is unusable, and with its terms.</param>
+    /// <param name="then">
+    /// Called on the Raft loop, with the reason if the snapshot is unusable, and with the snapshot's history of terms.
+    /// </param>
     public void Check(Snapshot snapshot, Action<string?, TermHistory> then) => log.LoadSnapshot(id, snapshot, state =>
         {
             string? reason = null;
@@ -266,7 +269,7 @@ internal sealed class GroupSnapshots(
 
     /// <summary>Stores a snapshot at or after an index, unless there is one.</summary>
     /// <param name="from">The index, which must have been applied.</param>
-    /// <param name="then">Called on the loop with the snapshot; null if it could not be written.</param>
+    /// <param name="then">Called on the Raft loop with the snapshot; null if it could not be written.</param>
     public void Want(LogIndex from, Action<Snapshot?> then) => _wanted.Add((from, then));
 
     private void Answer(Snapshot? stored)

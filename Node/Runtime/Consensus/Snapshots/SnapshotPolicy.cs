@@ -10,7 +10,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// little, and a large state is not written again for a few small changes.
 /// </summary>
 /// <param name="entriesMax">
-/// The number of entries from which on a snapshot is due, unless they are few in comparison with the state.
+/// A snapshot is due after this many entries, unless they are few in comparison with the state.
 /// </param>
 /// <param name="logBytesMin">The size of the log in bytes that is always allowed, except for an idle group.</param>
 internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
@@ -110,7 +110,7 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
             );
     }
 
-    /// <summary>The part of the log that remains before a snapshot: a quarter of its allowed size.</summary>
+    /// <summary>How much of the log before a snapshot is kept: a quarter of the log's allowed size.</summary>
     public LogRetention Keep(long stateBytes)
     {
         var least = IsAtRest ? 0 : logBytesMin;

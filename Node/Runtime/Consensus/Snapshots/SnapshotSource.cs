@@ -7,7 +7,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// waits, so that the same code runs over connections and in virtual time.
 /// </summary>
 /// <param name="reader">The snapshot; disposed of with this.</param>
-/// <param name="rate">The node's.</param>
+/// <param name="rate">The rate limit that all transfers of the node share.</param>
 /// <param name="pieceBytes">The maximum size of a piece in bytes.</param>
 internal sealed class SnapshotSource(SnapshotReader reader, SnapshotRate rate, int pieceBytes = LogLimits.SnapshotChunkBytes) : IDisposable
 {

@@ -3,7 +3,10 @@ using Wetware.Core;
 
 namespace Wetware.Host.Consensus.StateMachines;
 
-/// <summary>The digests of a replica after its latest entries, so that replicas can be compared while they apply more. Owned by the loop.</summary>
+/// <summary>
+/// The digests (state hashes) of a replica after its latest entries, so that replicas can be compared while they apply more. Owned by the
+/// Raft loop.
+/// </summary>
 internal sealed class DigestHistory
 {
     /// <summary>Entries whose digests are kept, 16 bytes each. Replicas that are further apart are compared in a later round.</summary>
@@ -30,7 +33,9 @@ internal sealed class DigestHistory
         _count = Math.Min(_count + 1, _ring.Length);
     }
 
-    /// <summary>The digest at an index, or at the last one if the replica has not come that far; null if it is not known.</summary>
+    /// <summary>
+    /// The digest at an index, or at the last applied index if the replica has not reached that index; null if it is not known.
+    /// </summary>
     public ReplicaDigest? UpTo(LogIndex index)
     {
         var found = index < _last ? index : _last;

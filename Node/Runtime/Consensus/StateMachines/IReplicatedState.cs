@@ -16,7 +16,7 @@ internal interface IReplicatedState
     /// <summary>False while local damage changes <see cref="Digest"/>, but not what the machine does.</summary>
     bool IsDigestComparable => true;
 
-    /// <summary>The cluster level of the state.</summary>
+    /// <summary>The version of the replicated behaviour and data format that this state uses (its cluster level).</summary>
     int Level => Protocol.ClusterLevel.First;
 
     /// <summary>The approximate size of the stored state in bytes.</summary>
@@ -35,7 +35,7 @@ internal interface IReplicatedState
     MemoryAlarms Alarms => MemoryAlarms.None;
 
     /// <summary>
-    /// Whether a part of the state, such as a new machine of the application, has not yet received a command with the calendar date.
+    /// Whether a part of the state, such as a new state machine of the application, has not yet received a command with the calendar date.
     /// </summary>
     bool LacksDate => false;
 
@@ -58,7 +58,7 @@ internal interface IReplicatedState
 
     /// <summary>Applies a committed command.</summary>
     /// <param name="index">Its entry.</param>
-    /// <param name="time">When its leader took it, in Unix milliseconds.</param>
+    /// <param name="time">When the leader accepted it, in Unix milliseconds.</param>
     /// <param name="command">Its bytes.</param>
     /// <param name="reply">Receives the answer.</param>
     void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply);
@@ -72,7 +72,7 @@ internal interface IReplicatedState
     /// <inheritdoc cref="Queue.QueueMachine.Prefetch"/>
     Queue.Storage.ColdRead[] Prefetch(in Queue.CommittedCommand command) => [];
 
-    /// <summary>Whether a command adds or removes data. That decides whether a full disk still takes it.</summary>
+    /// <summary>Whether a command adds or removes data. That decides whether a full disk still accepts it.</summary>
     SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => SpaceEffect.Fills;
 
     /// <summary>Answers a query on the current state, without changing it.</summary>

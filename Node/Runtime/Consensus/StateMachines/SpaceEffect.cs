@@ -1,6 +1,6 @@
 namespace Wetware.Host.Consensus.StateMachines;
 
-/// <summary>Whether a command adds or removes data. That decides whether a full disk still takes it.</summary>
+/// <summary>Whether a command adds or removes data. That decides whether a full disk still accepts it.</summary>
 internal enum SpaceEffect
 {
     /// <summary>It adds data.</summary>

@@ -12,7 +12,7 @@ internal sealed class AppendJob
     /// <summary>The hard state, entries and snapshot. It is not filled again until the job has returned.</summary>
     public Ready Ready { get; } = new();
 
-    /// <summary>Releases the entries, which an idle group would keep.</summary>
+    /// <summary>Releases the entries, so that a pooled job of an idle group does not keep them in memory.</summary>
     public AppendJob Cleared()
     {
         Ready.ReleaseEntries();

@@ -5,8 +5,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// The memory of a group's recent commands, which the core and the log keep by reference. They lie in chunks. A chunk is reused
-/// when the group has let go of all its entries, and all messages that share it have been sent. Owned by the loop.
+/// The memory of a group's recent commands, which the Raft core and the log keep by reference. They lie in chunks. A chunk is reused
+/// when the group has let go of all its entries, and all messages that share it have been sent. Owned by the Raft loop.
 /// </summary>
 /// <param name="poisons">Whether a chunk is overwritten before its reuse, so that a simulator notices a late reader.</param>
 internal sealed class EntryMemory(bool poisons = false)

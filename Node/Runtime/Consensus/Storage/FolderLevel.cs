@@ -6,12 +6,12 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// The cluster level that a data folder requires of a release. It is stored as the format number of the log, which older releases refuse.
-/// Safe for concurrent use.
+/// The cluster level (version of the replicated behaviour and data format) that a release must support to open a data folder. It is stored
+/// as the format number of the log, which older releases refuse. Safe for concurrent use.
 /// </summary>
 internal sealed class FolderLevel
 {
-    /// <summary>The format of a level is this much higher: level 1 has format 3.</summary>
+    /// <summary>The log's format number is the level plus this offset: level 1 has format 3.</summary>
     private const int FormatOffset = 2;
 
     private readonly Lock _lock = new();
@@ -31,7 +31,7 @@ internal sealed class FolderLevel
 
     public int Level => _gate.Level;
 
-    /// <summary>Marks a log that is about to receive a state of a level.</summary>
+    /// <summary>Raises the format number of a log that is about to receive a state of the given level.</summary>
     public static void Mark(WriteAheadLog log, int level) => log.RaiseFormat(level + FormatOffset);
 
     /// <summary>

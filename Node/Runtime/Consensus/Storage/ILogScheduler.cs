@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Consensus.Storage;
 
-/// <summary>Runs the slow part of the log's work on other threads. The loop is notified of its end by an event.</summary>
+/// <summary>Runs the slow part of the log's work on other threads. The Raft loop is notified of its end by an event.</summary>
 internal interface ILogScheduler
 {
     /// <summary>Runs a flush, and posts <see cref="RaftEventKind.Flushed"/> when it has ended. There is one at a time.</summary>

@@ -5,7 +5,7 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Storage;
 
-/// <summary>Makes data durable, in the order of the calls. Called only by the loop.</summary>
+/// <summary>Makes data durable, in the order of the calls. Called only by the Raft loop.</summary>
 internal interface ILogWriter : IDiskState
 {
     /// <summary>
@@ -17,14 +17,14 @@ internal interface ILogWriter : IDiskState
     /// <summary>Stores a snapshot.</summary>
     /// <param name="group">The group.</param>
     /// <param name="metadata">The position and configuration of the snapshot.</param>
-    /// <param name="write">Writes its data, on another thread than the loop.</param>
+    /// <param name="write">Writes its data, on another thread than the Raft loop.</param>
     /// <param name="then">
-    /// Called on the loop with the stored snapshot; null if it could not be written. Not called if the loop ends first.
+    /// Called on the Raft loop with the stored snapshot; null if it could not be written. Not called if the Raft loop ends first.
     /// </param>
     void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then);
 
     /// <summary>
-    /// Makes a stored snapshot of this node's own state the one that is sent to other members, and removes the log before it, except for
+    /// Makes a snapshot that this node has stored the one that is sent to other members, and removes the log before it, except for
     /// <paramref name="keep"/>.
     /// </summary>
     /// <returns>Whether it is in use. A leader's newer one may be in use instead.</returns>
@@ -44,7 +44,7 @@ internal interface ILogWriter : IDiskState
     /// </summary>
     LogPosition PositionOf(GroupId group, LogIndex index) => default;
 
-    /// <summary>Reads a stored snapshot, before the loop has started.</summary>
+    /// <summary>Reads a stored snapshot, before the Raft loop has started.</summary>
     /// <param name="group">The group.</param>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="load">Loads the content, and disposes of it.</param>
@@ -54,18 +54,18 @@ internal interface ILogWriter : IDiskState
     /// <param name="group">The group.</param>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="load">
-    /// Loads the content on another thread, and returns the rest of the work for the loop. It disposes of the content. Not called if the
-    /// loop ends first.
+    /// Loads the content on another thread, and returns the rest of the work for the Raft loop. It disposes of the content. Not called if
+    /// the Raft loop ends first.
     /// </param>
     void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load);
 
-    /// <summary>Reads from the files beside the log on another thread, and then calls the returned action on the loop.</summary>
+    /// <summary>Reads from the files beside the log on another thread, and then calls the returned action on the Raft loop.</summary>
     void Fetch(GroupId group, Func<Action> read) => read()();
 
-    /// <summary>Called at each tick of the loop.</summary>
+    /// <summary>Called at each tick of the Raft loop.</summary>
     void Tick();
 
-    /// <summary>Called when the loop has no more data for now. Waiting data can be written to the disk.</summary>
+    /// <summary>Called when the Raft loop has no more data for now. Waiting data can be written to the disk.</summary>
     /// <returns>Whether jobs have already returned, so that there may be more data.</returns>
     /// <exception cref="Exception">The disk has lost data. The node stops.</exception>
     bool Pump();
@@ -74,7 +74,10 @@ internal interface ILogWriter : IDiskState
     /// <exception cref="Exception">The flush failed. The node stops, because the state of the disk is unknown.</exception>
     void Flushed();
 
-    /// <summary>Makes room on a full disk for a snapshot that frees more than it takes. <see cref="ReturnRoom"/> must follow.</summary>
+    /// <summary>
+    /// Makes room on a full disk by lending it reserved space, for a snapshot that frees more than it uses. <see cref="ReturnRoom"/> must
+    /// follow.
+    /// </summary>
     /// <param name="group">The group.</param>
     /// <param name="writtenBytes">About how much the snapshot writes.</param>
     /// <param name="grownBytes">By how much it is larger than the one that it replaces.</param>
@@ -82,6 +85,8 @@ internal interface ILogWriter : IDiskState
 
     void ReturnRoom(bool hasHelped) { }
 
-    /// <summary>Tells about how much the next snapshot of a group writes, so that a disk that fills keeps room for it.</summary>
+    /// <summary>
+    /// Reports roughly how much the next snapshot of a group will write, so that the log keeps room for it as the disk fills.
+    /// </summary>
     void ExpectSnapshot(GroupId group, long writtenBytes, long grownBytes) { }
 }

@@ -5,7 +5,7 @@ namespace Wetware.Host.Consensus.Storage;
 /// <summary>Flushes the log on its own thread, so that no other work delays a sync. Snapshots are stored on the thread pool.</summary>
 internal sealed class LogThread : ILogScheduler, IDisposable
 {
-    // The most turns of the Raft loop that this thread runs after a flush, so that the next flush does not wait for long.
+    // The most turns (iterations) of the Raft loop that this thread runs after a flush, so that the next flush does not wait for long.
     private const int TurnsMax = 3;
 
     private readonly RaftLoop _loop;
@@ -56,7 +56,7 @@ internal sealed class LogThread : ILogScheduler, IDisposable
         _loop.Readers.Prefetch(() => _loop.Post(new RaftEvent(RaftEventKind.Call, group) { Subject = read() }, TurnsMax));
 
     /// <summary>
-    /// Ends the thread after the current flush and snapshots, which would otherwise continue to write. The loop must have ended.
+    /// Ends the thread after the current flush and snapshots, which would otherwise continue to write. The Raft loop must have ended.
     /// </summary>
     public void Dispose()
     {

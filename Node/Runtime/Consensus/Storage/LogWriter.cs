@@ -9,8 +9,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// Connects the Raft loop to the write-ahead log. The loop adds each job to the open batch, and another thread writes and syncs one batch
-/// at a time. Jobs that arrive during a sync share the next one (group commit).
+/// Connects the Raft loop to the write-ahead log. The Raft loop adds each job to the open batch, and another thread writes and syncs one
+/// batch at a time. Jobs that arrive during a sync share the next one (group commit).
 /// </summary>
 /// <remarks>
 /// Invariants:
@@ -22,7 +22,9 @@ namespace Wetware.Host.Consensus.Storage;
 /// </remarks>
 internal sealed class LogWriter : ILogWriter
 {
-    /// <summary>The pause in ticks after a reclaim that found no disk space, or after a loan of space that did not help.</summary>
+    /// <summary>
+    /// The pause in ticks after a reclaim that found no disk space, or after lending reserved disk space to a snapshot did not help.
+    /// </summary>
     private const int PauseTicks = 200;
 
     /// <summary>The interval at which the disk space and the presence of the files are checked, in ticks.</summary>
@@ -44,14 +46,14 @@ internal sealed class LogWriter : ILogWriter
     private readonly Action _runReclaim;
     private readonly Dictionary<GroupId, (long Written, long Grown)> _snapshotBytes = [];
 
-    // The batch that the loop is filling, and the one that the disk thread is writing. They swap when a flush begins.
+    // The batch that the Raft loop is filling, and the one that the disk thread is writing. They swap when a flush begins.
     // Invariant: the closed batch is empty unless a flush is running.
     private Batch _open = new();
     private Batch _closed = new();
 
     private DiskTask _running;
 
-    // The outcome of the running task. The disk thread writes it, and the loop reads it in Flushed.
+    // The outcome of the running task. The disk thread writes it, and the Raft loop reads it in Flushed.
     private bool _hasReclaimed;
     private Exception? _failure;
 
@@ -192,7 +194,7 @@ internal sealed class LogWriter : ILogWriter
 
     public void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load)
     {
-        // The snapshot is opened on the loop, because a newer one may replace it before the read starts.
+        // The snapshot is opened on the Raft loop, because a newer one may replace it before the read starts.
         var opened = _log.Snapshots.Open(group, snapshot);
         _work.Store(group, () =>
         {
@@ -243,8 +245,8 @@ internal sealed class LogWriter : ILogWriter
     {
         if (_log.IsDamaged)
         {
-            // A running core assumes that its entries stay readable. After a restart, it knows which are missing and asks its peers for
-            // them.
+            // A running Raft core assumes that its entries stay readable. After a restart, it knows which are missing and asks its peers
+            // for them.
             throw new LogDamagedException(
                 "the log cannot read one of its entries; restart the node, and its peers will send the entry again"
             );
@@ -460,7 +462,7 @@ internal sealed class LogWriter : ILogWriter
         }
     }
 
-    /// <summary>What waits for the records that one flush makes durable.</summary>
+    /// <summary>The jobs and the cleanup that wait for one flush.</summary>
     private sealed class Batch
     {
         public List<AppendJob> Jobs { get; } = [];

@@ -3,12 +3,12 @@ using Wetware.Core.Threading;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// The threads that read cold data for all groups of a node, so that no read depends on the application's thread pool. They start on
-/// demand, and end when idle. Safe for concurrent use.
+/// The threads that read cold (uncached) data for all groups of a node, so that no read depends on the application's thread pool. They
+/// start on demand, and end when idle. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Reads have three priorities, so a thousand cold queries delay a committed command by at most one read. A read that the loop waits for
-/// gets a thread even if all others hang.
+/// Reads have three priorities, so a thousand cold queries delay a committed command by at most one read. A read that the Raft loop waits
+/// for gets a thread even if all others hang.
 /// </remarks>
 internal sealed class ReaderPool(Guard guard)
 {
@@ -25,10 +25,10 @@ internal sealed class ReaderPool(Guard guard)
     private int _count;
     private int _idle;
 
-    /// <summary>Runs the threads that use the payloads of a node.</summary>
+    /// <summary>Catches and reports the exceptions of the threads that use a node's payloads.</summary>
     public Guard Guard => guard;
 
-    /// <summary>Starts a read for which a machine blocks. Each machine has at most one.</summary>
+    /// <summary>Starts a read on which a state machine is blocked. Each machine has at most one.</summary>
     public void RunAtOnce(Action read) => Add(_awaited, read);
 
     /// <summary>Starts a read that a command will need.</summary>

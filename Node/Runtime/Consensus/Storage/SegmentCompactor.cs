@@ -3,11 +3,12 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// Starts the compaction of log segments of which little is still used, and finds room for that on a full disk. Owned by the loop.
+/// Starts the compaction of log segments of which little is still used, and finds room for that on a full disk. Owned by the Raft loop.
 /// </summary>
 /// <remarks>
-/// After a purge, one chunk of 1 MiB may keep a segment of 64 MiB, while ballast has taken all the room that the purge has freed. The copy of
-/// the chunk then borrows ballast. The loan is safe, because the segment that it frees is more than twice as large.
+/// After a purge, one chunk of 1 MiB may keep a segment of 64 MiB, while ballast (placeholder files that reserve disk space) has taken all
+/// the room that the purge has freed. The copy of the chunk then borrows ballast. The loan is safe, because the segment that it frees is
+/// more than twice as large.
 /// </remarks>
 internal sealed class SegmentCompactor
 {

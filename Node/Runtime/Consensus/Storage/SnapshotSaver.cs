@@ -8,7 +8,7 @@ namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
 /// Writes the snapshots of this node's own state on another thread. A failure does not stop the node, because the log still has all
-/// entries. Owned by the loop.
+/// entries. Owned by the Raft loop.
 /// </summary>
 internal sealed class SnapshotSaver(SnapshotStore snapshots, ILogScheduler work, ILogger logger)
 {
@@ -22,7 +22,7 @@ internal sealed class SnapshotSaver(SnapshotStore snapshots, ILogScheduler work,
     {
         try
         {
-            // The loop owns the list of snapshots, so the writer is created here. Only the data is written on the other thread.
+            // The Raft loop owns the list of snapshots, so the writer is created here. Only the data is written on the other thread.
             var writer = snapshots.Begin(group, metadata);
             if (writer.Bytes > 0)
             {
@@ -41,7 +41,7 @@ internal sealed class SnapshotSaver(SnapshotStore snapshots, ILogScheduler work,
 
     public void Tick() => _ticksUntilReport = Math.Max(0, _ticksUntilReport - 1);
 
-    /// <summary>Runs on the other thread, and returns the rest of the work for the loop.</summary>
+    /// <summary>Runs on the other thread, and returns the rest of the work for the Raft loop.</summary>
     private Action Write(SnapshotWriter begun, Action<IBufferWriter<byte>> write, Action<Snapshot?> then)
     {
         try

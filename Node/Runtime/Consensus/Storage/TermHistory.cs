@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// Where the latest terms begin in the applied log. It is a part of each snapshot, so that a member can tell whether a snapshot contains
-/// its own entries. Immutable.
+/// The first index of each recent term in the applied log. It is a part of each snapshot, so that a member can tell whether a snapshot
+/// contains its own entries. Immutable.
 /// </summary>
 /// <param name="numbers">The first index and the term of each, the latest last.</param>
 internal sealed class TermHistory(ulong[] numbers)
@@ -23,7 +23,7 @@ internal sealed class TermHistory(ulong[] numbers)
         return new([.. numbers.TakeLast(2 * (TermsMax - 1)), first.Value, term.Value]);
     }
 
-    /// <summary>Whether the entry at an applied index is known to have another term.</summary>
+    /// <summary>Whether the entry at an applied index is known to have a term other than the given one.</summary>
     public bool Contradicts(LogIndex index, Term term)
     {
         for (var i = numbers.Length - 2; i >= 0; i -= 2)

@@ -6,7 +6,8 @@ namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
 /// Saves a busy leader a packet for each follower and commit. A message that only tells a new commit index is held back, unless requests
-/// wait at the follower. The next append replaces it, and any other message or the next tick sends it. Owned by the loop.
+/// wait at the follower. The next append makes the held message unnecessary. Otherwise, it is sent before any other message to that
+/// follower, or at the next tick. Owned by the Raft loop.
 /// </summary>
 internal sealed class CommitNotices(GroupId group, IPeerLinks links, EntryMemory memory)
 {
@@ -29,7 +30,7 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links, EntryMemory
     public void Hear(NodeId member, MemberHints hints) =>
         _ = (hints & MemberHints.CommitCanWait) != 0 ? _patient.Add(member) : _patient.Remove(member);
 
-    /// <summary>Sends a message of the core, or holds it back.</summary>
+    /// <summary>Sends a message of the Raft core, or holds it back.</summary>
     public void Send(in Message message)
     {
         if (_held.Count > 0 && _held.Remove(message.To, out var held) && message.Type != MessageType.MsgApp)

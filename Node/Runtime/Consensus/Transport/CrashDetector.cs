@@ -6,8 +6,8 @@ using Wetware.Host.Platform.Net;
 namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
-/// Notices that the process of a member has ended: its connection closes, and its machine refuses another. A frozen member or a lost
-/// machine is only silent, which the election timeout handles.
+/// Notices that the process of a member has ended: its connection closes, and its host refuses a new one. A frozen member or a lost host is
+/// only silent, which the election timeout handles.
 /// </summary>
 internal sealed class CrashDetector(
     NodeId member,
@@ -20,7 +20,7 @@ internal sealed class CrashDetector(
 
     private Task _watching = Task.CompletedTask;
 
-    /// <summary>Watches the member until its connection closes. Called on the loop while the two exchange messages.</summary>
+    /// <summary>Watches the member until its connection closes. Called on the Raft loop while the two exchange messages.</summary>
     public void Watch()
     {
         if (_watching.IsCompleted && find(member) is { } target)

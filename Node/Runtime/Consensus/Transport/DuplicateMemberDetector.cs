@@ -12,7 +12,10 @@ namespace Wetware.Host.Consensus.Transport;
 /// <param name="logger">Logs that a member runs twice.</param>
 internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
 {
-    /// <summary>How long a process is silent until another one takes its place. A member answers ten heartbeats in this time.</summary>
+    /// <summary>
+    /// How long a process must be silent before another process of the same member is accepted. A member answers ten heartbeats in this
+    /// time.
+    /// </summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(1);
 
     /// <summary>

@@ -7,8 +7,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
-/// A message on its way to or from a loop, with copies of its entries. Payloads in reused memory stay valid, because it either holds
-/// their chunks or has copied them. Reused: its receiver returns it after handling the message.
+/// A message on its way to or from a Raft loop, with copies of its entries. Payloads in reused memory stay valid, because the envelope
+/// either holds their chunks or has copied them. Pooled: the receiver returns the envelope after handling the message.
 /// </summary>
 internal sealed class Envelope
 {

@@ -4,7 +4,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Consensus.Transport;
 
-/// <summary>What connections reach once a node has started. The parts that run before that get it as a task.</summary>
+/// <summary>
+/// The services that a node offers over its connections once it has started. Components that run earlier receive them as a task.
+/// </summary>
 internal interface IConnectionServices
 {
     /// <summary>Creates the bootstrap capability for an accepted connection.</summary>

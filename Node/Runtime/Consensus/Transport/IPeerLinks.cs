@@ -4,7 +4,7 @@ using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;
 
-/// <summary>Sends the messages of groups. Called on the loop. Returns at once, and may lose messages.</summary>
+/// <summary>Sends the messages of groups. Called on the Raft loop. Returns at once, and may lose messages.</summary>
 internal interface IPeerLinks
 {
     /// <summary>Sends one message.</summary>

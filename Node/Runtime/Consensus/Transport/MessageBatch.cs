@@ -12,7 +12,7 @@ internal sealed class MessageBatch(NodeId to)
 
     public int Count => _messages.Count;
 
-    /// <summary>The messages as events for the receiving loop.</summary>
+    /// <summary>The messages as events for the receiving Raft loop.</summary>
     public ReadOnlySpan<RaftEvent> Messages => CollectionsMarshal.AsSpan(_messages);
 
     public void Add(in RaftEvent message) => _messages.Add(message);

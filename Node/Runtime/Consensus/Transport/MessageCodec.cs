@@ -9,7 +9,7 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
-/// Converts messages between the core and the wire format. This class checks the format of received messages; the core checks their
+/// Converts messages between the Raft core and the wire format. This class checks the format of received messages; the core checks their
 /// meaning.
 /// </summary>
 internal static class MessageCodec

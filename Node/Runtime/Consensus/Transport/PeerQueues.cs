@@ -6,8 +6,9 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
-/// Collects the messages that all groups of this node send in a turn, and sends them in one request per member. So the heartbeats of all
-/// groups in one tick are one request, and so are the answers. Owned by the loop. It has no clock and never waits.
+/// Collects the messages that all groups of this node send in one iteration of the Raft loop, and sends them in one request per member. So
+/// the heartbeats of all groups in one tick are one request, and so are the answers. Owned by the Raft loop. It has no clock and never
+/// waits.
 /// </summary>
 /// <param name="carrier">Sends the batches.</param>
 internal sealed class PeerQueues(IMessageTransport carrier) : IPeerLinks

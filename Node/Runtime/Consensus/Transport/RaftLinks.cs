@@ -13,14 +13,14 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Consensus.Transport;
 
-/// <summary>Sends the loop's messages over the pool's connections. While a member is being dialed, messages to it wait.</summary>
-/// <param name="loop">The loop that receives the results.</param>
+/// <summary>Sends the Raft loop's messages over the pool's connections. While a member is being dialed, messages to it wait.</summary>
+/// <param name="loop">The Raft loop that receives the results.</param>
 /// <param name="pool">The connections to other members.</param>
 /// <param name="snapshots">Where the data of snapshots are.</param>
 /// <param name="snapshotBytesPerSecond">The rate that all transfers of snapshots share.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
 /// <param name="self">This member, and the id of this run of the node.</param>
-/// <param name="services">Take the messages that come back over the same connections.</param>
+/// <param name="services">Handle the messages that come back over the same connections.</param>
 /// <param name="logger">The logger for errors.</param>
 internal sealed class RaftLinks(
     RaftLoop loop,
@@ -106,7 +106,7 @@ internal sealed class RaftLinks(
             }
         }
 
-        /// <summary>Why the member takes no messages; null if it does.</summary>
+        /// <summary>Why the member accepts no messages; null if it does.</summary>
         public Exception? Failure => _failure;
 
         public void Attach(Route route)

@@ -97,12 +97,12 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
     public MemberInfo Self { get; }
 
-    /// <summary>The queues and keys of the first group.</summary>
+    /// <summary>The queues and keys of group 1, which every member replicates.</summary>
     public ReplicatedQueues Machine => States.First.Queues;
 
     public GroupStates States { get; }
 
-    /// <summary>The replicas of the other groups. Must be used on the loop.</summary>
+    /// <summary>The replicas of the other groups. Must be used on the Raft loop.</summary>
     public Replicas Replicas { get; }
 
     public FolderLevel Folder { get; }
@@ -138,7 +138,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
     private TimeSpan ElectionTimeout => _env.Options.RaftTick * _env.Options.ElectionTicks;
 
-    /// <summary>Opens the log, recovers the groups, and starts the loop. After a failure, it can be called again.</summary>
+    /// <summary>Opens the log, recovers the groups, and starts the Raft loop. After a failure, it can be called again.</summary>
     public static ConsensusLayer Open(
         NodeEnvironment env,
         AccessLayer access,
