@@ -7,7 +7,10 @@ public enum GapKinds
     /// <summary>No gap.</summary>
     None = 0,
 
-    /// <summary>A timer or a timeout was set, and fired in no run. It fails the test if it is a timer with a callback that many runs have set.</summary>
+    /// <summary>
+    /// A timer or a timeout was set, and fired in no run. It fails the test if many runs have set it, and it starts work: it has a
+    /// callback, or your code continues after it.
+    /// </summary>
     Timer = 1 << 0,
 
     /// <summary>A timeout expired because time jumped while threads could run, and its exception ended the run.</summary>
@@ -28,7 +31,10 @@ public enum GapKinds
     /// </summary>
     ExternalCall = 1 << 4,
 
-    /// <summary>Static fields did not start anew in each run. It fails the test if it changes its own, and they are never restored. If it is accepted, none start anew.</summary>
+    /// <summary>
+    /// Static fields did not start anew in each run. It fails the test if it changes its own, and they are never restored, as with a
+    /// cancelled token source. If it is accepted, none start anew.
+    /// </summary>
     StaticFields = 1 << 5,
 
     /// <summary>No run of a scenario had two threads at work at once. It fails the test if none had a second thread at all.</summary>
@@ -37,7 +43,10 @@ public enum GapKinds
     /// <summary>An assertion failed, and its exception was caught or lost. It fails the test.</summary>
     CaughtAssertion = 1 << 7,
 
-    /// <summary>A run of the cluster simulator had faults, and none of them hit this host.</summary>
+    /// <summary>
+    /// A run of the cluster simulator had faults, and none of them hit this host. It fails the test if the host is not spared, and its
+    /// program ends before the faults in all runs.
+    /// </summary>
     HostWithoutFault = 1 << 8,
 
     /// <summary>

@@ -27,7 +27,7 @@ public static class ClusterSimulator
         ArgumentNullException.ThrowIfNull(scenario);
         options ??= ClusterSimulatorOptions.Default;
         options.Validate();
-        using var campaign = new ClusterCampaign(scenario, options, [], cancellationToken);
+        using var campaign = new ClusterCampaign(scenario, options, [], cancellationToken) { IsOfUser = true };
         return await campaign.RunAsync().ConfigureAwait(false);
     }
 }

@@ -60,6 +60,9 @@ public sealed class SimulatedCluster
 
     internal IReadOnlyList<InjectedFault> Faults => _nemesis.Injected;
 
+    /// <inheritdoc cref="Nemesis.Exposure"/>
+    internal Dictionary<string, bool> Exposure => _nemesis.Exposure;
+
     internal IEnumerable<SimulatedHost> HostsWithoutFault =>
         _hosts.Skip(1).Where(host => _nemesis.HasRun && !_nemesis.Injected.Exists(fault => fault.Host == host.Name));
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Reflection.Emit;
 using System.Text.Json;
 using Wetware.Linearizability.Tests.Races;
 using static Wetware.Linearizability.Tests.Scenarios;
@@ -169,6 +170,31 @@ public sealed class DataRaceTests
     }
 
     [Fact]
+    public void A_static_signal_that_a_run_sets_fails_unless_that_is_accepted()
+    {
+        Passes(static () => Task.Run(static () => Assert.False(Signals.Stop.IsCancellationRequested)));
+        Assert.Matches(
+            @"Signals \(with a CancellationTokenSource\).*Accepts = GapKinds\.StaticFields",
+            Fails(static () => Task.Run(Signals.Stop.Cancel))
+        );
+        Assert.Contains(
+            "Signals (with a TaskCompletionSource)",
+            Fails(static () => Task.Run(static () => Signals.Ready.TrySetResult(1))),
+            StringComparison.Ordinal
+        );
+        Passes(static () => Task.Run(Signals.Stop.Cancel), Small with { Accepts = GapKinds.StaticFields });
+    }
+
+    [Fact]
+    public void Each_run_can_define_a_type_in_a_static_module_once()
+    {
+        Passes(static () => Task.Run(static () => Proxies.Module.DefineType("Proxy").CreateType()));
+        Assert.Contains(nameof(ArgumentException), Fails(static () => InParallelAsync(Define, Define)), StringComparison.Ordinal);
+
+        static void Define() => Proxies.Module.DefineType("Proxy").CreateType();
+    }
+
+    [Fact]
     public void A_lazy_static_field_races_in_any_run() =>
         Assert.Contains(
             "is preempted before: write s_instance",
@@ -302,6 +328,19 @@ public sealed class DataRaceTests
     private static class Log
     {
         public static readonly MemoryStream Stream = new();
+    }
+
+    private static class Signals
+    {
+        public static readonly CancellationTokenSource Stop = new();
+        public static readonly TaskCompletionSource<int> Ready = new();
+    }
+
+    private static class Proxies
+    {
+        public static readonly ModuleBuilder Module = AssemblyBuilder
+            .DefineDynamicAssembly(new("Proxies"), AssemblyBuilderAccess.RunAndCollect)
+            .DefineDynamicModule("Proxies");
     }
 
     private static class Huge

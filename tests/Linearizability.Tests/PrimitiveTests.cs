@@ -13,7 +13,7 @@ public sealed class PrimitiveTests
     private const string Modes = "ruw";
 
     /// <summary>
-    /// Real threads must do what some schedule does. In reverse, schedules may differ only in which of several equal waiters passes.
+    /// Real threads must do what some schedule does. In reverse, they must be able to do what each schedule does.
     /// <c>WW_CASES</c> gives one program of each primitive for each 200 cases.
     /// </summary>
     [Fact]
@@ -30,7 +30,8 @@ public sealed class PrimitiveTests
         foreach (var ((name, program), transcripts) in programs.Zip(Comparison.Explore(programs)))
         {
             Comparison.RequireOneChoice(name, program, transcripts);
-            Comparison.FollowOnRealThreads(name, program, transcripts, TimeSpan.FromSeconds(30));
+            var seen = Comparison.FollowOnRealThreads(name, program, transcripts, TimeSpan.FromSeconds(30));
+            Comparison.RequireWitnesses(name, program, [.. transcripts.Except([seen])], TimeSpan.FromSeconds(30));
         }
     }
 
@@ -51,6 +52,44 @@ public sealed class PrimitiveTests
         );
         Assert.Throws<FailException>(() =>
             Comparison.RequireOneChoice("ManualResetEvent", program, [.. transcripts, ["-", "- -", "True - True"]])
+        );
+    }
+
+    [Theory]
+    [InlineData("Monitor", "enter", "exit")]
+    [InlineData("Lock", "enter", "exit")]
+    [InlineData("Mutex", "enter", "exit")]
+    [InlineData("SpinLock", "enter", "exit")]
+    [InlineData("ReaderWriterLockSlim", "write", "exit")]
+    public void Either_waiter_can_get_a_lock_in_schedules_and_on_real_threads(string primitive, string enter, string exit)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it asks Linux whether a thread sleeps");
+        Step[] program = [new(0, enter), new(1, enter), new(2, enter), new(0, exit)];
+        var transcripts = Comparison.Explore([(primitive, program)])[0];
+        Assert.Equal([1, 2], transcripts.Select(static one => Array.IndexOf(one[^1].Split(' '), Crew.Open)).Order());
+        Comparison.RequireWitnesses(primitive, program, transcripts, TimeSpan.FromSeconds(30));
+    }
+
+    /// <summary>Each wrong transcript lets the right number of waiters pass.</summary>
+    [Theory]
+    [InlineData("SemaphoreSlim", "wait async,wait async,release", "~,~ ~,True ~ 0", "~ True 0")]
+    [InlineData("several handles", "any,any,set second", "-,- -,- 1 True", "- 0 True")]
+    [InlineData("ReaderWriterLockSlim", "read,read,try to read", "done,done done,done done True", "done done False")]
+    public void The_reverse_comparison_notices_a_wrong_waiter_or_result(string primitive, string operations, string right, string wrongEnd)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it asks Linux whether a thread sleeps");
+        Step[] program = [.. operations.Split(',').Select(static (name, thread) => new Step(thread, name))];
+        var transcript = right.Split(',');
+        Comparison.RequireWitnesses(primitive, program, [transcript], TimeSpan.FromSeconds(30));
+        Assert.Throws<FailException>(() =>
+            Comparison.RequireWitnesses(
+                primitive,
+                program,
+                [
+                    [.. transcript[..^1], wrongEnd],
+                ],
+                TimeSpan.FromMilliseconds(200)
+            )
         );
     }
 

@@ -45,6 +45,55 @@ public sealed class TimeTests
         }
     }
 
+    [Theory]
+    [InlineData("delay")]
+    [InlineData("sleep")]
+    [InlineData("continuation")]
+    public void Code_behind_a_pause_that_never_ends_fails_the_test(string kind)
+    {
+        var options = Small with { Programs = 25 };
+        Assert.Matches(@"TimeTests\.cs:\d+ never fired.*Accepts = GapKinds\.Timer", Fails(() => PauseAsync(kind), options));
+        Assert.Contains(Passes(() => PauseAsync(kind), options with { Accepts = GapKinds.Timer }).Unchecked, gap =>
+            gap.Kind == GapKinds.Timer
+        );
+    }
+
+    [Theory]
+    [InlineData("timeout")]
+    [InlineData("overtaken")]
+    public void A_delay_that_is_a_timeout_or_loses_to_one_is_only_listed(string kind) =>
+        Assert.Contains(Passes(() => PauseAsync(kind), Small with { Programs = 25 }).Unchecked, gap => gap.Kind == GapKinds.Timer);
+
+    [Fact]
+    public void The_timeout_of_an_http_client_that_never_expires_is_named() =>
+        Assert.Matches(
+            @"at TimeTests\.cs:\d+ \(HttpClient\.Timeout, which is 100 s unless you set it\) never fired",
+            Passes(static async () =>
+                {
+                    using var client = new HttpClient(new SlowServer(TimeSpan.FromSeconds(1)));
+                    using var response = await client.GetAsync(new Uri("http://fake/"));
+                })
+                .ToString()
+        );
+
+    [Fact]
+    public void A_periodic_timer_that_is_never_disposed_does_not_continue_in_a_later_run() =>
+        Passes(
+            static () =>
+            {
+                GC.Collect();
+                GC.WaitForPendingFinalizers();
+                var tick = new PeriodicTimer(Timeout.InfiniteTimeSpan).WaitForNextTickAsync().AsTask();
+                _ = tick.ContinueWith(static _ => { }, default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+                return Task.Run(static () => { });
+            },
+            Small with
+            {
+                Programs = 1,
+                Schedules = 4,
+            }
+        );
+
     [Fact]
     public void A_timer_that_is_set_after_a_pause_races_too() =>
         Fails(
@@ -165,6 +214,30 @@ public sealed class TimeTests
             );
             Assert.Equal(timeout, client.Timeout.TotalSeconds);
         });
+
+    /// <summary>No jump of time gets past the ticks of the fast timer.</summary>
+    private static async Task PauseAsync(string kind)
+    {
+        var (hour, count) = (TimeSpan.FromHours(1), 0);
+        _ = TimeProvider.System.CreateTimer(static _ => { }, null, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+        var work = InParallelAsync(() => Interlocked.Increment(ref count), () => Interlocked.Increment(ref count));
+        await (
+            kind switch
+            {
+                "timeout" => Task.WhenAny(work, Task.Delay(hour)),
+                "overtaken" => Task.WhenAny(LaterAsync(), Task.Delay(5_000)),
+                "sleep" => Task.WhenAny(Task.Run(() => Thread.Sleep(hour)), work),
+                "continuation" => Task.WhenAny(Task.Delay(hour).ContinueWith(_ => count = 0, TaskScheduler.Default), work),
+                _ => Task.WhenAny(LaterAsync(), work),
+            }
+        );
+
+        async Task LaterAsync()
+        {
+            await Task.Delay(hour);
+            count = 0;
+        }
+    }
 
     private static async Task FlushAsync(string kind, TimeSpan period, bool isLocked)
     {

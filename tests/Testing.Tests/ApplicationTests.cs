@@ -63,6 +63,70 @@ public class ApplicationTests
         Assert.Equal([new(GapKinds.HostWithoutFault, "job"), new(GapKinds.HostWithoutFault, "mock")], runs[0].Unchecked);
     }
 
+    [Fact]
+    public async Task A_host_that_always_ends_before_the_faults_fails_unless_it_is_spared_or_that_is_accepted()
+    {
+        var options = Once with { Runs = 10 };
+        Assert.Matches("^no fault hit job in 10 runs.*Accepts = GapKinds.HostWithoutFault", (await FailsAsync(WorkAsync, options)).Message);
+        await RunAsync(WorkAsync, options with { Argument = "spared" });
+        await RunAsync(WorkAsync, options with { Accepts = GapKinds.HostWithoutFault });
+
+        static async Task WorkAsync(SimulatedCluster cluster)
+        {
+            cluster.StartHost("before", static (_, _) => Task.CompletedTask);
+            await Task.Delay(1_000);
+            cluster.StartHost("server", static (_, stop) => Task.Delay(Timeout.Infinite, stop));
+            cluster.StartHost("job", static (_, _) => Task.CompletedTask).IsSpared = cluster.Argument == "spared";
+            await cluster.InjectFaultsAsync(TimeSpan.FromSeconds(6), SimulatedFaults.Kill);
+            cluster.StartHost("after", static (_, _) => Task.CompletedTask);
+        }
+    }
+
+    [Fact]
+    public async Task The_static_fields_of_the_application_start_anew_and_a_seed_still_repeats()
+    {
+        var runs = await RunAsync(VisitAsync, Once with { Runs = 3 });
+        Assert.Equal(runs[2], (await RunAsync(VisitAsync, Once with { Seed = 3 }))[0]);
+        await FailsAsync(VisitAsync, Once with { Runs = 2, Accepts = GapKinds.StaticFields });
+
+        static Task VisitAsync(SimulatedCluster _)
+        {
+            Assert.Equal(["owner"], ShopController.Visitors);
+            Assert.Equal((0, false), (Visits<int>.Count++, Visits<int>.Name.IsValueCreated));
+            ShopController.Visitors.Add(Visits<int>.Name.Value);
+            return Task.Delay(1 + ((new object().GetHashCode() ^ ShopController.Visitors.GetHashCode()) & 1023));
+        }
+    }
+
+    [Fact]
+    public async Task A_static_object_that_cannot_be_restored_starts_anew_too()
+    {
+        await RunAsync(
+            static _ =>
+            {
+                Assert.False(Shutdown.Source.IsCancellationRequested);
+                return Shutdown.Source.CancelAsync();
+            },
+            Once with
+            {
+                Runs = 2,
+            }
+        );
+        await RunAsync(
+            static async cluster =>
+            {
+                // The setter throws once the client has sent a request.
+                Web.Client.Timeout = TimeSpan.FromSeconds(10);
+                await cluster.StartCopiesOfAsync<ShopController>(1);
+                Assert.Equal("green, black", await Web.Client.GetStringAsync(new Uri("http://node1/menu.txt")));
+            },
+            Once with
+            {
+                Runs = 2,
+            }
+        );
+    }
+
     [Theory]
     [InlineData("lock 15")]
     [InlineData("lock 120")]
@@ -204,5 +268,22 @@ public class ApplicationTests
 
         var revision = (await session.Keys.GetAsync("ledger", stop))?.Revision ?? throw new IOException("the key has expired");
         return (revision, () => session.Keys.DeleteAsync("ledger", revision, stop));
+    }
+
+    private static class Visits<T>
+    {
+        public static readonly Lazy<string> Name = new(static () => typeof(T).Name);
+
+        public static int Count { get; set; }
+    }
+
+    private static class Shutdown
+    {
+        public static readonly CancellationTokenSource Source = new();
+    }
+
+    private static class Web
+    {
+        public static readonly HttpClient Client = new();
     }
 }

@@ -73,6 +73,7 @@ public partial class ClusterSimulatorTests
             Once with
             {
                 Runs = 2,
+                Accepts = Linearizability.GapKinds.StaticFields,
             }
         );
         Assert.Contains("static fields", found.Message, StringComparison.Ordinal);

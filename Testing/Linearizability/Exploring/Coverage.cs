@@ -8,8 +8,9 @@ namespace Wetware.Linearizability.Exploring;
 /// <summary>Follows the runs of one test, and lists what they have not checked.</summary>
 /// <param name="sandbox">The rewritten code.</param>
 /// <param name="races">Its race detector.</param>
+/// <param name="generators">Its packages that generate code.</param>
 /// <param name="test">The function that the user has written.</param>
-internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo test) : IRunObserver
+internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerators generators, MethodInfo test) : IRunObserver
 {
     /// <summary>
     /// A timer that never fires fails the test only if at least this many runs have set it. In fewer runs, that may be chance.
@@ -21,6 +22,12 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo t
     private readonly Dictionary<SiteId, bool> _hasFired = [];
     private readonly Dictionary<SiteId, int> _timerRuns = [];
     private readonly HashSet<SiteId> _timersOfRun = [];
+    private readonly Dictionary<SiteId, bool> _isOwnPause = [];
+    private readonly HashSet<SiteId> _pausesOfRun = [];
+
+    /// <summary>The pauses during which a run has waited for another timer. See <see cref="OnIdle"/>.</summary>
+    private readonly HashSet<SiteId> _overtaken = [];
+    private readonly HashSet<SiteId> _httpTimeouts = [];
     private readonly HashSet<SiteId> _externalCalls = [];
     private readonly HashSet<SiteId> _generators = [];
     private readonly Dictionary<SiteId, string?> _ownPlaces = [];
@@ -30,7 +37,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo t
     public IReadOnlyList<Gap> Gaps =>
         new ValueList<Gap>(
             _others
-                .Concat(_hasFired.Where(static one => !one.Value).Select(one => new Gap(GapKinds.Timer, PlaceOf(one.Key))))
+                .Concat(_hasFired.Where(static one => !one.Value).Select(one => new Gap(GapKinds.Timer, TimerAt(one.Key))))
                 .Concat(_externalCalls.Select(site => new Gap(GapKinds.ExternalCall, $"{sandbox.Find(site)?.Action} at {PlaceOf(site)}")))
                 .Concat(races.Unwatched.Select(one => new Gap(GapKinds.SharedObject, $"{one.Name} ({PlaceOf(one.Site)})")))
                 .Concat(sandbox.NotRewritten.Select(static one => new Gap(GapKinds.Assembly, one.GetName().Name!)))
@@ -41,9 +48,12 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo t
                 .ThenBy(static gap => gap.Name, StringComparer.Ordinal)
         );
 
-    /// <summary>The source location of a timer that many runs have set and none has fired; null if there is none.</summary>
+    /// <summary>The source location of a timer or pause that many runs have set and none has fired; null if there is none.</summary>
     public string? StarvedTimer =>
-        _timerRuns.Where(one => one.Value >= TimerRunsMin && !_hasFired[one.Key]).Select(one => PlaceOf(one.Key)).FirstOrDefault();
+        _timerRuns
+            .Where(one => one.Value >= TimerRunsMin && !_hasFired[one.Key] && !_overtaken.Contains(one.Key))
+            .Select(one => PlaceOf(one.Key))
+            .FirstOrDefault();
 
     /// <summary>Call it before the threads of the run are unwound. Returns the exception of a bug that nobody has awaited.</summary>
     public Exception? EndRun()
@@ -52,6 +62,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo t
         _others.UnionWith(_discarded?.Gaps ?? []);
         _discarded = null;
         _timersOfRun.Clear();
+        _pausesOfRun.Clear();
         return bug;
     }
 
@@ -62,28 +73,41 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo t
             ? known
             : _isInTest[site] = sandbox.Find(site) is { } found && (found.Function == _test || found.IsAsserted);
 
+    public bool IsUsers(SiteId site) => OwnPlaceOf(site) is not null;
+
     public void OnFirstUseOfThread() => sandbox.Statics?.RestoreThread();
 
-    public void OnTimerSet(SiteId site, bool mustFire)
+    public void OnTimerSet(SiteId site, TimerRole role, bool isInReach)
     {
         _hasFired.TryAdd(site, false);
-        if (mustFire && _timersOfRun.Add(site))
+        var isPause = role == TimerRole.Delay && IsOwnPause(site);
+        if (isPause)
+        {
+            _pausesOfRun.Add(site);
+        }
+        else if (role == TimerRole.Guard)
+        {
+            _httpTimeouts.Add(site);
+        }
+
+        if (isInReach && (isPause || role == TimerRole.Callback) && _timersOfRun.Add(site))
         {
             _timerRuns[site] = _timerRuns.GetValueOrDefault(site) + 1;
         }
     }
+
+    /// <summary>
+    /// A pause may be meant never to end: a fake server replies after five seconds, and the test waits for its timeout of one. So a pause
+    /// need not end if a run has waited for another timer meanwhile.
+    /// </summary>
+    public void OnIdle() => _overtaken.UnionWith(_pausesOfRun);
 
     public void OnTimerFired(SiteId site) => _hasFired[site] = true;
 
     /// <summary>Tracks a task that the user's code has dropped. Tasks that packages drop are ignored.</summary>
     public void OnDiscarded(Task task, SiteId site)
     {
-        if (!_ownPlaces.TryGetValue(site, out var place))
-        {
-            _ownPlaces[site] = place = sandbox.IsUsers(site) ? PlaceOf(site) : null;
-        }
-
-        if (place is not null && ControlledThread.Current is { Scheduler.IsAborting: false })
+        if (OwnPlaceOf(site) is { } place && ControlledThread.Current is { Scheduler.IsAborting: false })
         {
             (_discarded ??= new()).Add(task, place);
         }
@@ -91,7 +115,20 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, MethodInfo t
 
     public void OnGeneratedCode(SiteId site) => _generators.Add(site);
 
+    public void OnCompilation() => generators.Note();
+
     public void OnExternalCall(SiteId site) => _externalCalls.Add(site);
+
+    private string? OwnPlaceOf(SiteId site) =>
+        _ownPlaces.TryGetValue(site, out var known) ? known : _ownPlaces[site] = sandbox.IsUsers(site) ? PlaceOf(site) : null;
+
+    private bool IsOwnPause(SiteId site) =>
+        _isOwnPause.TryGetValue(site, out var known)
+            ? known
+            : _isOwnPause[site] = sandbox.Find(site) is { IsPause: true } && sandbox.IsUsers(site);
+
+    private string TimerAt(SiteId site) =>
+        _httpTimeouts.Contains(site) ? $"{PlaceOf(site)} (HttpClient.Timeout, which is 100 s unless you set it)" : PlaceOf(site);
 
     private string PlaceOf(SiteId site) => sandbox.Find(site)?.Place ?? "an unknown place";
 }

@@ -45,6 +45,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     private readonly Sandbox _sandbox;
     private readonly Scheduler _scheduler;
     private readonly RaceDetector _races;
+    private readonly CodeGenerators _generators;
     private readonly Coverage _coverage;
     private readonly Twins _twins = new();
     private readonly Subject _subject;
@@ -63,9 +64,10 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _random = new(_summary.Seed);
         _judge = new(model, options.Check, cancellationToken);
         _sandbox = new(subject.Entry.Method.Module.Assembly, s_libraries);
-        _sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(_sandbox);
+        _sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(_sandbox.IsUsers, _sandbox.Contains);
+        _generators = new(_sandbox.IsPackage);
         _races = new(_sandbox.Contains, options.Accepts);
-        _coverage = new(_sandbox, _races, subject.Entry.Method);
+        _coverage = new(_sandbox, _races, _generators, subject.Entry.Method);
         _scheduler = new(options.UncontrolledTimeout)
         {
             JumpMax = options.TimeJumpMax,
@@ -140,6 +142,11 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             Require(GapKinds.StaticFields, type, "because they reach too many objects, and a run has changed them");
         }
 
+        if (_sandbox.Statics?.FindSignalled() is { } signal)
+        {
+            Require(GapKinds.StaticFields, signal, "so only the first run saw it before it was set or cancelled");
+        }
+
         return _summary with
         {
             Unchecked = _coverage.Gaps,
@@ -180,7 +187,8 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _cancellation.ThrowIfCancellationRequested();
         _scheduler.Reset(strategy, new(s_start, seed));
         var run = new ControlledRun<TInput, TOutput>(_scheduler, _sandbox, new(_twins), _subject, _options);
-        _sandbox.Statics?.Restore();
+        _generators.BeginRun(_scheduler.Steps);
+        _sandbox.Statics?.Restore(_generators.Keeps);
         _races.Reset();
         _assertions = run.Assertions;
         run.Start(program);

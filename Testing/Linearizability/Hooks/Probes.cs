@@ -84,7 +84,20 @@ internal static class Probes
         }
     }
 
-    public static void Generated(int site) => ControlledThread.Current?.Scheduler.Observer?.OnGeneratedCode(new(site));
+    public static void Generated(int site)
+    {
+        ControlledThread.Current?.Scheduler.Observer?.OnGeneratedCode(new(site));
+        Compiled();
+    }
+
+    /// <summary>Notes the cost of compiling code. A static constructor pays it only once.</summary>
+    public static void Compiled()
+    {
+        if (ControlledThread.Current is { AtomicDepth: 0 } thread)
+        {
+            thread.Scheduler.Observer?.OnCompilation();
+        }
+    }
 
     /// <summary>Notes the file of the next call.</summary>
     public static void File(string? path, Use use)

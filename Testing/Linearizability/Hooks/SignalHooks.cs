@@ -7,6 +7,8 @@ namespace Wetware.Linearizability.Hooks;
 /// <summary>Semaphores, events, and the locks whose state only an attempt reveals.</summary>
 internal static class SignalHooks
 {
+    private static readonly object s_anySpinLock = default(SpinLock);
+
     /// <summary>
     /// Waits in the scheduler. As with the real semaphore, the thread queues behind existing async waiters. If there are none, a
     /// release prefers the thread to async waiters that arrive later.
@@ -129,13 +131,31 @@ internal static class SignalHooks
     [Replaces]
     public static void ReleaseMutex(Mutex gate) => Release(gate, gate.ReleaseMutex);
 
+    /// <summary>A spin lock is a struct without an identity, so its waiter tries again after the exit of any spin lock.</summary>
     [Replaces]
     public static void Enter(ref SpinLock gate, ref bool isTaken)
     {
         for (gate.TryEnter(ref isTaken); !isTaken; gate.TryEnter(ref isTaken))
         {
-            ThreadHooks.Yield();
+            var last = ThreadHooks.Attached(s_anySpinLock);
+            if (ControlledThread.Current is not { Scheduler: var scheduler } thread)
+            {
+                gate.Enter(ref isTaken);
+                return;
+            }
+
+            scheduler.Block(thread, s_anySpinLock, () => scheduler.Attached.GetValueOrDefault(s_anySpinLock) != last);
         }
+    }
+
+    [Replaces]
+    public static void Exit(ref SpinLock gate) => Exit(ref gate, usesBarrier: true);
+
+    [Replaces]
+    public static void Exit(ref SpinLock gate, bool usesBarrier)
+    {
+        gate.Exit(usesBarrier);
+        Release(s_anySpinLock, static () => { });
     }
 
     [Replaces]

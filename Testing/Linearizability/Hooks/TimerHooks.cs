@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Wetware.Linearizability.Scheduling;
 
@@ -10,7 +11,17 @@ namespace Wetware.Linearizability.Hooks;
 internal static class TimerHooks
 {
     [Replaces(typeof(PeriodicTimer))]
-    public static PeriodicTimer NewPeriodicTimer(TimeSpan period) => new(period, ClockHooks.Callbacks);
+    public static PeriodicTimer NewPeriodicTimer(TimeSpan period) => NewPeriodicTimer(period, ClockHooks.Callbacks);
+
+    /// <summary>Its finalizer would end a wait that an earlier run has left behind, and so continue that run's code on a real thread.</summary>
+    [Replaces(typeof(PeriodicTimer))]
+    [SuppressMessage("Usage", "CA1816", Justification = "No finalizer may run.")]
+    public static PeriodicTimer NewPeriodicTimer(TimeSpan period, TimeProvider time)
+    {
+        var timer = new PeriodicTimer(period, time);
+        GC.SuppressFinalize(timer);
+        return timer;
+    }
 
     [Replaces(typeof(Timer))]
     public static Timer NewTimer(TimerCallback callback)

@@ -26,8 +26,9 @@ internal static class TornWrites
         var parts = Math.Min(words, PartsMax);
 
         // Sometimes store the parts in reverse. A simulated load is atomic, but a real one can see the old first word and the new
-        // second word. Only a reversed store exposes that combination.
-        var isReversed = thread.Scheduler.Host.NextSeed() % 2 == 1;
+        // second word. Only a reversed store exposes that combination. A package is left its order: it may rely on
+        // the first word being stored first, as protobuf-net does with the array and the length of a list.
+        var isReversed = thread.Scheduler.Host.NextSeed() % 2 == 1 && thread.Scheduler.Observer?.IsUsers(new(site)) != false;
         for (var stored = 0; stored < parts; stored++)
         {
             if (stored > 0)

@@ -6,13 +6,20 @@ internal interface IRunObserver
     /// <summary>Whether the site is in the test's own function or in an assertion, and not in the code under test.</summary>
     bool IsInTest(SiteId site);
 
+    /// <summary>Whether the site is in the user's own code, and not in a package or the base library.</summary>
+    bool IsUsers(SiteId site);
+
     /// <summary>The calling real thread takes part in this run for the first time.</summary>
     void OnFirstUseOfThread();
 
     /// <summary>A timer was set at the site.</summary>
     /// <param name="site">The call that has set it.</param>
-    /// <param name="mustFire">Whether it starts work, and the options let time jump to it.</param>
-    void OnTimerSet(SiteId site, bool mustFire);
+    /// <param name="role">What it is for.</param>
+    /// <param name="isInReach">Whether time may jump to it.</param>
+    void OnTimerSet(SiteId site, TimerRole role, bool isInReach);
+
+    /// <summary>Time passes because no thread can run.</summary>
+    void OnIdle();
 
     /// <summary>The timer from the site has fired.</summary>
     void OnTimerFired(SiteId site);
@@ -22,6 +29,9 @@ internal interface IRunObserver
 
     /// <summary>The site generates code, which has no probes.</summary>
     void OnGeneratedCode(SiteId site);
+
+    /// <summary>The calling thread compiles code, which takes much longer than a step.</summary>
+    void OnCompilation();
 
     /// <summary>The site calls the file system or native code.</summary>
     void OnExternalCall(SiteId site);

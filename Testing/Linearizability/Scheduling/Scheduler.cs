@@ -461,6 +461,11 @@ internal sealed class Scheduler : IDisposable
                 return next;
             }
 
+            if (!jumps && reason == Reason.Blocked && _candidates.Count == 1)
+            {
+                Observer?.OnIdle();
+            }
+
             AdvanceClock();
             reason = Reason.Blocked;
         }

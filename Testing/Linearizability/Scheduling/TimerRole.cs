@@ -12,6 +12,6 @@ internal enum TimerRole
     /// <summary>The timer ends a wait. Time may jump to it, unless it guards against a hang: it is the test's own, or very long.</summary>
     Timeout,
 
-    /// <summary>The timer guards against a hang. Time never jumps to it, or past it.</summary>
+    /// <summary>The timer guards against a hang, as the timeout of an <see cref="HttpClient"/> does. Time never jumps to it, or past it.</summary>
     Guard,
 }

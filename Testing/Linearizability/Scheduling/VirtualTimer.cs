@@ -50,7 +50,7 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
                 role == TimerRole.Guard
                 || (role == TimerRole.Timeout && dueTime >= s_guardMin)
                 || (role != TimerRole.Callback && period <= TimeSpan.Zero && observer.IsInTest(_site));
-            observer.OnTimerSet(_site, mustFire: role == TimerRole.Callback && dueTime <= scheduler.JumpMax);
+            observer.OnTimerSet(_site, role, isInReach: !IsGuard && dueTime <= scheduler.JumpMax);
         }
 
         return true;

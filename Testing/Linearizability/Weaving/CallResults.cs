@@ -33,6 +33,37 @@ internal static class CallResults
         return false;
     }
 
+    /// <summary>
+    /// Whether a call is a sleep or a delay that code waits for, as in <c>await Task.Delay(period)</c>. A delay that is stored or given to
+    /// <c>Task.WhenAny</c> is a timeout instead.
+    /// </summary>
+    public static bool IsPause(MethodReference callee, ReadOnlySpan<Instruction> following)
+    {
+        if (callee is not { Name: "Delay", DeclaringType.FullName: "System.Threading.Tasks.Task" })
+        {
+            return callee is { Name: "Sleep", DeclaringType.FullName: "System.Threading.Thread" };
+        }
+
+        if (following is [{ OpCode.Code: Code.Stloc or Code.Stfld or Code.Stsfld or Code.Ret }, ..])
+        {
+            return false;
+        }
+
+        // Skip the getters of arguments, such as TaskScheduler.Default.
+        foreach (var instruction in following)
+        {
+            if (
+                instruction is { OpCode.Code: Code.Call or Code.Callvirt, Operand: MethodReference next }
+                && !next.Name.StartsWith("get_", StringComparison.Ordinal)
+            )
+            {
+                return next.Name is "GetAwaiter" or "ConfigureAwait" or "ContinueWith" or "Wait";
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Whether a call returns a task, and the next instruction drops it.</summary>
     public static bool IsDiscardedTask(Instruction? call, Instruction next) =>
         next.OpCode == OpCodes.Pop

@@ -25,7 +25,12 @@ internal static class ExternalCalls
             is
                 ("System.Linq.Expressions", "Compile")
                 or
-                ("System.Reflection.Emit", "CreateDelegate" or "CreateType" or "CreateTypeInfo");
+                ("System.Reflection.Emit", "CreateDelegate" or "CreateType" or "CreateTypeInfo")
+        || member is { Name: ".ctor", DeclaringType.FullName: "System.Reflection.Emit.DynamicMethod" };
+
+    /// <summary>Whether it creates a regular expression with options, which may say that it is compiled.</summary>
+    public static bool MayCompileRegex(MethodReference callee) =>
+        callee is { Name: ".ctor", DeclaringType.FullName: "System.Text.RegularExpressions.Regex", Parameters.Count: > 1 };
 
     /// <summary>The native library of an import; otherwise null.</summary>
     public static string? LibraryOf(MethodReference callee, HookTable hooks)

@@ -34,6 +34,7 @@ internal sealed class HookTable
             typeof(TimerHooks),
             typeof(ContextHooks),
             typeof(HttpHooks),
+            typeof(EmitHooks),
             typeof(TornCopies),
             typeof(RegisteredWaitHooks),
             typeof(ClockHooks),
@@ -87,6 +88,7 @@ internal sealed class HookTable
                     or "System.Threading.Tasks"
                     or "System.Diagnostics"
                     or "System.Net.Http"
+                    or "System.Reflection.Emit"
                     or "System.Collections.Generic"
                     or "System.Runtime.CompilerServices"
                 )

@@ -17,6 +17,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     private readonly List<Instruction> _code = [];
     private SequencePoint? _line;
     private bool _isAsserted;
+    private bool _isPause;
 
     private string Name => field ??= Site.MethodName(method.DeclaringType.FullName, method.Name);
 
@@ -77,6 +78,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             }
 
             _isAsserted = copies[last].Operand is MethodReference && CallResults.IsAsserted(copies.AsSpan(last + 1));
+            _isPause = copies[last].Operand is MethodReference callee && CallResults.IsPause(callee, copies.AsSpan(last + 1));
             Emit(copies[first..(last + 1)], first > 0 ? copies[first - 1] : null);
 
             // Branches, exception handlers and line numbers refer to the original instruction object, so reuse it as the first new one.
@@ -336,6 +338,10 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         {
             Probe(Probes.External, access);
         }
+        else if (ExternalCalls.MayCompileRegex(callee))
+        {
+            _code.Add(hooks.Call(Probes.Compiled));
+        }
         else if (ExternalCalls.GeneratesCode(callee))
         {
             Probe(Probes.Generated, access);
@@ -523,6 +529,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             Function = Function,
             IsAwait = isAwait,
             IsAsserted = _isAsserted,
+            IsPause = _isPause,
             IsFlag = access.Value == MetadataType.Boolean,
         };
         return Create(OpCodes.Ldc_I4, register(site, access.Traits).Value);

@@ -22,21 +22,7 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
         module.Assembly.CustomAttributes.Add(access);
         foreach (var type in module.GetTypes().Where(static type => !CountsCoverage(type) && type.Name != "<PrivateImplementationDetails>"))
         {
-            var tracks =
-                inheritsStatics
-                && !type.Name.StartsWith('<')
-                && (
-                    type.GetStaticConstructor() is not null
-                    || type.Fields.Any(static field => field is { IsStatic: true, IsInitOnly: false, IsLiteral: false })
-                );
-            if (tracks && type.GetStaticConstructor() is null)
-            {
-                const MethodAttributes Kind =
-                    MethodAttributes.Private | MethodAttributes.Static | MethodAttributes.SpecialName | MethodAttributes.RTSpecialName;
-                type.Methods.Add(new(".cctor", Kind, module.TypeSystem.Void));
-                type.Methods[^1].Body.GetILProcessor().Emit(OpCodes.Ret);
-            }
-
+            var tracks = inheritsStatics && EnsureStaticConstructor(type);
             foreach (var method in type.Methods.Where(static method => method.HasBody))
             {
                 new MethodWeaver(method, _hooks, register).Weave(tracks);
@@ -55,6 +41,28 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
             type.Namespace = typeof(Probes).Namespace;
             type.Scope = access.AttributeType.Scope;
         }
+    }
+
+    /// <summary>Gives a type with static state a static constructor, whose end defines that state. Returns false for any other type.</summary>
+    public static bool EnsureStaticConstructor(TypeDefinition type)
+    {
+        if (type.Name.StartsWith('<') || CountsCoverage(type))
+        {
+            return false;
+        }
+
+        if (
+            type.GetStaticConstructor() is null
+            && type.Fields.Any(static one => one is { IsStatic: true, IsInitOnly: false, IsLiteral: false })
+        )
+        {
+            const MethodAttributes Kind =
+                MethodAttributes.Private | MethodAttributes.Static | MethodAttributes.SpecialName | MethodAttributes.RTSpecialName;
+            type.Methods.Add(new(".cctor", Kind, type.Module.TypeSystem.Void));
+            type.Methods[^1].Body.GetILProcessor().Emit(OpCodes.Ret);
+        }
+
+        return type.GetStaticConstructor() is not null;
     }
 
     /// <summary>Whether a coverage collector has added the type. Its counters are no steps, and must not start anew.</summary>

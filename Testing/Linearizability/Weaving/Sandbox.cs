@@ -36,7 +36,6 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     private readonly ConcurrentDictionary<Assembly, (Assembly Original, WovenImage Image)> _woven = [];
     private readonly Dictionary<string, Assembly> _loaded = [];
     private readonly ConcurrentDictionary<Assembly, bool> _notRewritten = [];
-    private readonly ConcurrentDictionary<string, bool> _generatorsAndTheirParts = [];
     private readonly Assembly _entry;
     private readonly string[] _libraries;
     private readonly Assembly[] _shared;
@@ -118,15 +117,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
     public bool IsUsers(Assembly copy) => _woven.TryGetValue(copy, out var woven) && (woven.Original == _entry || woven.Image.IsUsers);
 
-    /// <summary>
-    /// Whether an assembly's static fields are never reset: it generates code, or a package that does uses it. Such fields cache
-    /// what the runtime cannot unload. With an empty cache, a proxy library would define the same type again, and throw.
-    /// </summary>
-    public bool KeepsStatics(Assembly copy) =>
-        _woven.TryGetValue(copy, out var woven)
-        && !IsUsers(copy)
-        && _generatorsAndTheirParts.ContainsKey(woven.Image.Name)
-        && !_libraries.Contains(woven.Image.Name);
+    public bool IsPackage(Assembly copy) => Contains(copy) && !IsUsers(copy) && !ThreadSafety.IsBaseLibrary(_woven[copy].Original);
 
     public void Dispose()
     {
@@ -181,13 +172,6 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
                 var image = WovenImage.Of(original, isLibrary);
                 _loaded[name] = copy = image.LoadInto(this);
                 _woven[copy] = (original, image);
-                if (image.GeneratesCode && !isLibrary && !IsUsers(copy))
-                {
-                    foreach (var part in original.GetReferencedAssemblies().Append(original.GetName()))
-                    {
-                        _generatorsAndTheirParts[part.Name!] = true;
-                    }
-                }
             }
 
             return copy;

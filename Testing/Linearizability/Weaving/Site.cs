@@ -16,6 +16,9 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     /// <summary>See <see cref="CallResults.IsAsserted"/>.</summary>
     public bool IsAsserted { get; init; }
 
+    /// <summary>See <see cref="CallResults.IsPause"/>.</summary>
+    public bool IsPause { get; init; }
+
     /// <summary>Whether its value is true or false.</summary>
     public bool IsFlag { get; init; }
 

@@ -11,7 +11,9 @@ namespace Wetware.Linearizability.Weaving;
 /// <c>Last</c> were restored, the next such type would get the same id. So that change becomes part of the initial state. If the
 /// run has changed <c>Registry</c> too, the two cannot be told apart, and its state at the end of the run is kept.
 /// </remarks>
-internal sealed class StaticFields(Sandbox sandbox)
+/// <param name="isUsers">Whether an assembly is the user's own code.</param>
+/// <param name="isRestored">Whether the objects of an assembly have all their state in their fields.</param>
+internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assembly> isRestored)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<Type, StaticSnapshot> _initial = [];
@@ -24,11 +26,15 @@ internal sealed class StaticFields(Sandbox sandbox)
     /// <summary>The types and assemblies whose fields have not always been restored.</summary>
     public SortedSet<string> Kept { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The objects of the initial state.</summary>
+    public IEnumerable<object> Objects => _initial.Values.SelectMany(static one => one.Objects);
+
     public void BeginConstructor(Type type)
     {
         lock (_gate)
         {
-            _beforeConstructor[type] = [.. _initial.Values.Select(one => one.HasChanged ? (Take(one.Type), false) : (one, true))];
+            // Reading a field can run another static constructor, which adds to the collections. So each such loop is over a copy.
+            _beforeConstructor[type] = [.. _initial.Values.ToArray().Select(one => one.HasChanged ? (Take(one.Type), false) : (one, true))];
         }
     }
 
@@ -55,9 +61,6 @@ internal sealed class StaticFields(Sandbox sandbox)
             );
             Save(type);
 
-            // A package that has just been loaded may use one whose fields were saved before.
-            _initial.Keys.Where(one => sandbox.KeepsStatics(one.Assembly)).ToList().ForEach(Save);
-
             // The constructors that have caused this one may go on to change its fields.
             foreach (var outer in _beforeConstructor.Values.Where(_ => _initial.ContainsKey(type)))
             {
@@ -75,12 +78,25 @@ internal sealed class StaticFields(Sandbox sandbox)
         }
     }
 
-    /// <summary>No controlled thread may run.</summary>
-    public void Restore()
+    /// <summary>A type of the user with a signal that cannot be restored, and that a run has set; null for none.</summary>
+    public string? FindSignalled()
     {
         lock (_gate)
         {
-            foreach (var type in _changedByConstructor)
+            return _initial
+                .Values.Where(one => isUsers(one.Type.Assembly) && one.Signalled is not null)
+                .Select(static one => NameOf(one.Type, one.Signalled!))
+                .FirstOrDefault();
+        }
+    }
+
+    /// <summary>No controlled thread may run.</summary>
+    /// <param name="keeps">The assemblies that are left out this time.</param>
+    public void Restore(Predicate<Assembly> keeps)
+    {
+        lock (_gate)
+        {
+            foreach (var type in _changedByConstructor.ToArray())
             {
                 Kept.Add(Site.Plain(type.Name));
                 Save(type);
@@ -93,6 +109,12 @@ internal sealed class StaticFields(Sandbox sandbox)
             // Restore the oldest snapshot last. If two types share an object, the older snapshot has its state from before any run.
             foreach (var snapshot in _initial.Values.OrderByDescending(static one => one.Age))
             {
+                if (keeps(snapshot.Type.Assembly))
+                {
+                    Kept.Add(snapshot.Type.Assembly.FullName!.Split(',')[0]);
+                    continue;
+                }
+
                 if (_runs % snapshot.Period != 0)
                 {
                     continue;
@@ -117,41 +139,33 @@ internal sealed class StaticFields(Sandbox sandbox)
         }
     }
 
-    private StaticSnapshot Take(Type type) =>
-        sandbox.IsUsers(type.Assembly)
-            ? new(type, sandbox.Contains)
-            : new(type, one => sandbox.Contains(one) && !sandbox.KeepsStatics(one));
+    private static string NameOf(Type type, Type part) => $"{Site.Plain(type.Name)} (with a {Site.Plain(part.Name)})";
+
+    private StaticSnapshot Take(Type type) => new(type, isRestored);
 
     private void Save(Type type)
     {
-        if (sandbox.KeepsStatics(type.Assembly))
-        {
-            Kept.Add(type.Assembly.GetName().Name!);
-            _initial.Remove(type);
-            return;
-        }
-
         var snapshot = Take(type);
-        var isUsers = sandbox.IsUsers(type.Assembly);
+        var isOwn = isUsers(type.Assembly);
         snapshot.Age = _initial.GetValueOrDefault(type)?.Age ?? _initial.Count;
         if (snapshot.Unrestorable is { } part)
         {
-            Kept.Add($"{Site.Plain(type.Name)} (with a {Site.Plain(part.Name)})");
+            Kept.Add(NameOf(type, part));
         }
 
         if (!snapshot.IsComplete)
         {
             Kept.Add(Site.Plain(type.Name));
             _initial.Remove(type);
-            _incomplete.AddRange(isUsers ? [snapshot] : []);
+            _incomplete.AddRange(isOwn ? [snapshot] : []);
         }
-        else if (snapshot.Unrestorable is not null && !isUsers)
+        else if (snapshot.Unrestorable is not null && !isOwn)
         {
             // Stop restoring a package's type that is only partly restorable: its fields could become inconsistent, and the test's
             // author could not fix that.
             _initial.Remove(type);
         }
-        else if (!snapshot.IsEmpty)
+        else if (!snapshot.IsEmpty || (isOwn && snapshot.Objects.Count > 0))
         {
             _initial[type] = snapshot;
         }

@@ -19,6 +19,7 @@ internal sealed class StaticSnapshot
 
     private readonly List<(object? Owner, FieldInfo Field, object? Value)> _fields = [];
     private readonly List<(Array Array, Array Items)> _arrays = [];
+    private readonly List<object> _unsetSignals = [];
     private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
     private readonly Stack<object> _unvisited = new();
 
@@ -38,6 +39,7 @@ internal sealed class StaticSnapshot
             }
             else
             {
+                _unsetSignals.AddRange(IsSet(next) == false ? [next] : []);
                 Unrestorable ??= HasHiddenState(next) ? next.GetType() : null;
                 Save(
                     next,
@@ -52,6 +54,8 @@ internal sealed class StaticSnapshot
     /// <summary>Lower for a snapshot that was taken earlier.</summary>
     public int Age { get; set; }
 
+    public IReadOnlySet<object> Objects => _seen;
+
     public bool IsComplete => _seen.Count <= ObjectsMax;
 
     /// <summary>It is restored once in this many runs.</summary>
@@ -59,6 +63,9 @@ internal sealed class StaticSnapshot
 
     /// <summary>The type of an object whose state is left alone, such as a stream; null for none.</summary>
     public Type? Unrestorable { get; }
+
+    /// <summary>The type of such an object that has been set, completed or cancelled since the snapshot; null for none.</summary>
+    public Type? Signalled => _unsetSignals.Find(static one => IsSet(one) == true)?.GetType();
 
     public bool IsEmpty => _fields.Count + _arrays.Count == 0;
 
@@ -85,6 +92,19 @@ internal sealed class StaticSnapshot
         || Shape.IsIn(type, "System.Collections")
         || (type.DeclaringType ?? type).Name is "Lazy`1" or "LazyHelper" or "StrongBox`1" or "StringBuilder" or "Random" or "SemaphoreSlim"
         || typeof(ITuple).IsAssignableFrom(type);
+
+    /// <summary>Null for an object that is no signal.</summary>
+    private static bool? IsSet(object one) =>
+        one switch
+        {
+            CancellationTokenSource source => source.IsCancellationRequested,
+            ManualResetEventSlim signal => signal.IsSet,
+            CountdownEvent countdown => countdown.IsSet,
+            _ when one.GetType() is { Name: "TaskCompletionSource" or "TaskCompletionSource`1" } type => (
+                type.GetProperty(nameof(TaskCompletionSource.Task))?.GetValue(one) as Task
+            )?.IsCompleted,
+            _ => null,
+        };
 
     private static bool HasHiddenState(object one) =>
         one is not (Lock or ReaderWriterLockSlim or Task { IsCompleted: true })

@@ -33,19 +33,7 @@ internal sealed class WovenImage
             }
         );
 
-        IsUsers =
-            File.Exists(Path.ChangeExtension(original.Location, ".pdb"))
-            || File.Exists(
-                module
-                    .GetTypes()
-                    .SelectMany(static type => type.Methods)
-                    .SelectMany(static method => method.DebugInformation.SequencePoints)
-                    .FirstOrDefault()
-                    ?.Document.Url
-            );
-
-        Name = module.Assembly.Name.Name;
-        GeneratesCode = module.GetMemberReferences().Any(static one => ExternalCalls.GeneratesCode(one) || MayCompileRegex(one));
+        IsUsers = IsBuiltHere(module, original.Location);
 
         // This drops code that was compiled ahead of time.
         module.Attributes = ModuleAttributes.ILOnly;
@@ -67,12 +55,20 @@ internal sealed class WovenImage
         }
     }
 
-    /// <summary>Whether it was built here, and is no package: its symbols or its sources are files.</summary>
+    /// <inheritdoc cref="IsBuiltHere"/>
     public bool IsUsers { get; }
 
-    public string Name { get; }
-
-    public bool GeneratesCode { get; }
+    /// <summary>Whether it was built here, and is no package: its symbols or its sources are files.</summary>
+    public static bool IsBuiltHere(ModuleDefinition module, string path) =>
+        File.Exists(Path.ChangeExtension(path, ".pdb"))
+        || File.Exists(
+            module
+                .GetTypes()
+                .SelectMany(static type => type.Methods)
+                .SelectMany(static method => method.DebugInformation.SequencePoints)
+                .FirstOrDefault()
+                ?.Document.Url
+        );
 
     public static WovenImage Of(Assembly original, bool isLibrary)
     {
@@ -90,10 +86,6 @@ internal sealed class WovenImage
             symbols = new(_symbols);
         return context.LoadFromStream(code, _symbols.Length > 0 ? symbols : null);
     }
-
-    /// <summary>To compile its expressions again would cost each run milliseconds.</summary>
-    private static bool MayCompileRegex(MemberReference member) =>
-        member is MethodReference { Name: ".ctor", DeclaringType.Name: "Regex", Parameters.Count: > 1 };
 
     /// <summary>Finds references where the runtime finds them.</summary>
     private sealed class Resolver(AssemblyLoadContext context) : IAssemblyResolver

@@ -50,7 +50,7 @@ internal static class Catalog
             ["exit"] = Do(() => Monitor.Exit(gate)),
             ["wait"] = () => Locked(gate, () => Monitor.Wait(gate)),
             ["wait +"] = () => Monitor.Wait(gate),
-            ["wait + briefly"] = () => Locked(gate, () => Monitor.Wait(gate, Short)),
+            ["wait + briefly"] = () => Locked(gate, () => Monitor.Wait(gate, Short + Crew.Lateness)),
             ["pulse"] = Do(() => Monitor.Pulse(gate)),
             ["enter and pulse +"] = () => Locked(gate, Do(() => Monitor.Pulse(gate))),
             ["enter and pulse all +"] = () => Locked(gate, Do(() => Monitor.PulseAll(gate))),
@@ -64,7 +64,7 @@ internal static class Catalog
             ["enter briefly"] = () => gate.TryEnter(Short),
             ["exit"] = Do(() => gate.Exit()),
             ["held"] = () => gate.IsHeldByCurrentThread,
-            ["exit + try"] = () => Do(() => gate.Exit())() is not null && gate.TryEnter(),
+            ["exit + try"] = () => Do(() => gate.Exit())() is not null && Crew.MayStall() && gate.TryEnter(),
         };
 
     private static Operations OfMutex(Mutex gate) =>
@@ -76,13 +76,15 @@ internal static class Catalog
             ["exit"] = Do(() => gate.ReleaseMutex()),
         };
 
-    /// <summary>A thread that spins for ever never looks as if it waited.</summary>
+    /// <summary>A real thread that has spun for a while mostly sleeps.</summary>
     private static Operations OfSpinLock(SpinLock gate) =>
         new()
         {
+            ["enter"] = () => Enter(ref gate),
             ["try"] = () => Enter(ref gate, 0),
             ["enter briefly"] = () => Enter(ref gate, Short),
             ["exit"] = Do(() => gate.Exit()),
+            ["exit without a barrier"] = Do(() => gate.Exit(useMemoryBarrier: false)),
             ["held"] = () => gate.IsHeld,
         };
 
@@ -351,6 +353,13 @@ internal static class Catalog
         }
 
         return ticks;
+    }
+
+    private static bool Enter(ref SpinLock gate)
+    {
+        var isTaken = false;
+        gate.Enter(ref isTaken);
+        return isTaken;
     }
 
     private static bool Enter(ref SpinLock gate, int timeout)

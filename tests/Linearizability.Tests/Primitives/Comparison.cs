@@ -40,7 +40,7 @@ internal static class Comparison
         int[] varied = [.. Enumerable.Range(0, programs.Length).Where(at => transcripts[at].Count > 1)];
         foreach (var (at, more) in varied.Zip(varied.Length == 0 ? [] : Explore([.. varied.Select(at => programs[at])], SchedulesMax)))
         {
-            transcripts[at].AddRange(more);
+            transcripts[at] = [.. transcripts[at].UnionBy(more, static one => string.Join('\n', one))];
         }
 
         return transcripts;
@@ -53,7 +53,13 @@ internal static class Comparison
         {
             foreach (var alike in transcripts.GroupBy(one => string.Join('\n', one[..step])))
             {
-                if (alike.Select(one => one[step].Split(' ').Count(static result => result == Crew.Open)).Distinct().Skip(1).Any())
+                if (
+                    alike
+                        .Select(one => one[step].Split(' ').Count(static result => result is Crew.Open or Crew.Pending))
+                        .Distinct()
+                        .Skip(1)
+                        .Any()
+                )
                 {
                     Assert.Fail($"schedules disagree on how many pass{Describe(primitive, program, step, alike)}");
                 }
@@ -61,7 +67,19 @@ internal static class Comparison
         }
     }
 
-    public static void FollowOnRealThreads(string primitive, Step[] program, List<string[]> transcripts, TimeSpan patience)
+    /// <summary>Real threads must be able to do what each schedule does.</summary>
+    public static void RequireWitnesses(string primitive, Step[] program, List<string[]> transcripts, TimeSpan patience)
+    {
+        foreach (var transcript in transcripts.Where(one => !new Witness(primitive, program, one).Exists(patience)))
+        {
+            Assert.Fail(
+                $"real threads cannot do what a schedule does with a {primitive}:\n  {string.Join("\n  ", program.Zip(transcript, static (step, state) => $"{step}: {state}"))}"
+            );
+        }
+    }
+
+    /// <summary>Returns the transcript that real threads have followed.</summary>
+    public static string[] FollowOnRealThreads(string primitive, Step[] program, List<string[]> transcripts, TimeSpan patience)
     {
         var crew = new Crew(primitive, program.Length, isReal: true);
         try
@@ -88,6 +106,8 @@ internal static class Comparison
 
                 transcripts = transcripts.FindAll(one => one[step] == state);
             }
+
+            return transcripts[0];
         }
         finally
         {

@@ -5,12 +5,20 @@ internal sealed class Crew
 {
     public const int Threads = 4;
 
-    /// <summary>The result of a step that has not ended.</summary>
+    /// <summary>The result of a step whose thread waits.</summary>
     public const string Open = "-";
+
+    /// <summary>The result of a step that has returned a task, which has not ended.</summary>
+    public const string Pending = "~";
+
+    /// <summary>What the calling thread does in <see cref="MayStall"/>.</summary>
+    [ThreadStatic]
+    private static Action? s_stall;
 
     private readonly Dictionary<string, Func<object?>> _operations;
     private readonly Member[] _members;
     private readonly string[] _results;
+    private readonly Dictionary<int, Action> _held = [];
     private int _steps;
 
     public Crew(string primitive, int steps, bool isReal)
@@ -20,21 +28,58 @@ internal sealed class Crew
         _members = [.. Enumerable.Range(0, Threads).Select(_ => new Member(isReal))];
     }
 
+    /// <summary>The milliseconds by which a timeout of the calling thread expires late, as a real one may.</summary>
+    [field: ThreadStatic]
+    public static int Lateness { get; private set; }
+
     /// <summary>The results of the steps so far.</summary>
     public string State => string.Join(' ', Enumerable.Range(0, _steps).Select(step => Volatile.Read(ref _results[step])));
 
     /// <summary>Whether each real thread has done its step, or has stopped spinning and sleeps in the kernel.</summary>
-    public bool IsAtRest => Array.TrueForAll(_members, static member => !member.IsBusy || member.IsAsleep);
+    public bool IsAtRest => Array.TrueForAll(_members, static member => member.IsAtRest);
+
+    /// <summary>The steps whose threads have not yet made their call.</summary>
+    public int[] Held => [.. _held.Keys.Order()];
+
+    /// <summary>Marks a place inside an operation at which a real thread may be preempted. Returns true.</summary>
+    public static bool MayStall()
+    {
+        s_stall?.Invoke();
+        return true;
+    }
 
     /// <summary>A thread that still waits skips the step.</summary>
-    public void Begin(Step step)
+    /// <param name="step">The step.</param>
+    /// <param name="isHeld">Whether the thread is preempted just before its call, until <see cref="Release"/>.</param>
+    /// <param name="lateness">See <see cref="Lateness"/>. Above zero, the thread also lets all others come to rest in <see cref="MayStall"/>.</param>
+    public void Begin(Step step, bool isHeld = false, int lateness = 0)
     {
         var (number, member) = (_steps++, _members[step.Thread]);
         _results[number] = member.IsBusy ? "skipped" : Open;
-        if (!member.IsBusy)
+        if (member.IsBusy)
         {
-            member.Begin(() => Do(_operations[step.Operation], result => Volatile.Write(ref _results[number], result)));
+            return;
         }
+
+        member.Reserve();
+        _held[number] = () =>
+            member.Begin(() =>
+            {
+                Lateness = lateness;
+                s_stall =
+                    lateness > 0 ? () => SpinWait.SpinUntil(() => Array.TrueForAll(_members, one => one == member || one.IsAtRest)) : null;
+                Do(_operations[step.Operation], result => Volatile.Write(ref _results[number], result));
+            });
+        if (!isHeld)
+        {
+            Release(number);
+        }
+    }
+
+    public void Release(int step)
+    {
+        _held.Remove(step, out var begin);
+        begin!();
     }
 
     /// <summary>Ends real threads.</summary>
@@ -51,6 +96,7 @@ internal sealed class Crew
             var result = operation();
             if (result is Task task)
             {
+                end(Pending);
                 _ = task.ContinueWith(
                     _ => end(ResultOf(task)),
                     default,
@@ -84,6 +130,7 @@ internal sealed class Crew
         private readonly Thread _thread;
         private volatile string? _status;
         private volatile bool _isBusy;
+        private volatile bool _isReserved;
         private volatile bool _hasBegun;
 
         public Member(bool isReal)
@@ -94,13 +141,21 @@ internal sealed class Crew
 
         public bool IsBusy => _isBusy;
 
-        public bool IsAsleep =>
+        public bool IsAtRest => !_isBusy || _isReserved || IsAsleep;
+
+        private bool IsAsleep =>
             _hasBegun && File.ReadAllText(_status!).Split(") ")[^1][0] == 'S' && _thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin);
+
+        public void Reserve()
+        {
+            _isReserved = true;
+            _isBusy = true;
+        }
 
         public void Begin(Action work)
         {
             _hasBegun = false;
-            _isBusy = true;
+            _isReserved = false;
             _work.Add(work);
         }
 

@@ -82,6 +82,15 @@ public static class Uses
         return AgreeAsync(() => global::Serilog.Log.Logger);
     }
 
+    /// <summary>The package generates code, and at least the first 40 runs must still find its model empty.</summary>
+    public static Task StaticFieldsOfGenerator()
+    {
+        var run = 1 + (AppContext.GetData(nameof(StaticFieldsOfGenerator)) as int? ?? 0);
+        AppContext.SetData(nameof(StaticFieldsOfGenerator), run);
+        Check(run > 40 || !ProtoBuf.Meta.RuntimeTypeModel.Default.GetTypes().GetEnumerator().MoveNext());
+        return ProtobufNet();
+    }
+
     public static Task LazyCache()
     {
         var cache = new CachingService(new LazyCache.Providers.MemoryCacheProvider(new MemoryCache(new MemoryCacheOptions())));

@@ -7,6 +7,9 @@ namespace Shop;
 [ApiController]
 public sealed class ShopController(IConfiguration settings, IHostEnvironment environment) : ControllerBase
 {
+    /// <summary>State that outlives a request.</summary>
+    public static IList<string> Visitors { get; } = ["owner"];
+
     /// <summary>Its name, a setting, a switch and a content file.</summary>
     [HttpGet("/about")]
     public string About() =>

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Wetware.Client;
+using Wetware.Linearizability.Weaving;
 using Wetware.Testing.Deterministic.Os;
 using Wetware.Testing.Deterministic.Patching;
 
@@ -48,6 +49,36 @@ internal static class ApplicationHooks
         if (task is Task { IsCompletedSuccessfully: false } open)
         {
             Kernel.Current.Runtime.Discarded.Add(open, (string)place);
+        }
+    }
+
+    [Hook(Hook.ConstructorBegins)]
+    public static void BeginConstructor(object handle) => Watch(handle, static (statics, type) => statics.BeginConstructor(type));
+
+    [Hook(Hook.ConstructorEnds)]
+    public static void EndConstructor(object handle) => Watch(handle, static (statics, type) => statics.EndConstructor(type));
+
+    /// <summary>
+    /// Reading fields gives objects their hash codes and can run other static constructors, so it is simulated. Only the first run of a
+    /// process gets here, so it must not use up hash codes of the run.
+    /// </summary>
+    private static void Watch(object handle, Action<StaticFields, Type> note)
+    {
+        var kernel = Kernel.Current;
+        if (kernel.Statics is not { } statics)
+        {
+            return;
+        }
+
+        var hashed = kernel.Runtime.Hashed;
+        kernel.Runtime.Hashed = [];
+        try
+        {
+            kernel.Simulate(() => note(statics, Type.GetTypeFromHandle((RuntimeTypeHandle)handle)!));
+        }
+        finally
+        {
+            kernel.Runtime.Hashed = hashed;
         }
     }
 

@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Security.Cryptography.X509Certificates;
 using Wetware.Core;
 using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Testing.Deterministic.Os;
 
@@ -92,6 +93,9 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     /// <summary>The assembly of the scenario, which is the application of each host that runs no program of its own.</summary>
     public required Assembly Scenario { get; init; }
 
+    /// <summary>The static fields of the application; null if they keep their values.</summary>
+    public StaticFields? Statics { get; init; }
+
     public long Steps { get; private set; }
 
     /// <summary>The last native function of the scenario that this step has called.</summary>
@@ -126,6 +130,14 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         _setSimulated(false);
         call();
         _setSimulated(true);
+    }
+
+    /// <summary>The reverse of <see cref="Call"/>: a hook runs an action with hooks switched on.</summary>
+    public void Simulate(Action call)
+    {
+        _setSimulated(true);
+        call();
+        _setSimulated(false);
     }
 
     /// <summary>Runs an action inside the scheduler after a delay. It must not wait.</summary>

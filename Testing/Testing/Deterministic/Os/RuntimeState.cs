@@ -17,7 +17,7 @@ internal sealed class RuntimeState
     public List<StrongBox<object?>> Waiters { get; } = [];
 
     /// <summary>How many objects of each type have been given a hash code.</summary>
-    public Dictionary<nint, int> Hashed { get; } = [];
+    public Dictionary<nint, int> Hashed { get; set; } = [];
 
     /// <summary>
     /// The targets of weak references. They are kept alive for the run, because the time of a garbage collection is not repeatable.

@@ -4,6 +4,7 @@ using System.Reflection.PortableExecutable;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Wetware.Core;
+using Wetware.Linearizability.Weaving;
 using ModuleDefinition = Mono.Cecil.ModuleDefinition;
 
 namespace Wetware.Testing.Deterministic.Patching;
@@ -19,11 +20,23 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
     /// <summary>The targets in all copies so far.</summary>
     public HashSet<string> Found { get; } = [];
 
-    /// <summary>Whether it is managed code that calls a native library.</summary>
-    public static bool HasImports(string path)
+    /// <summary>Why a file of the application or of a package is patched; null if it is not.</summary>
+    public static ModuleRole? RoleOf(string path)
     {
         using var file = new PEReader(File.OpenRead(path));
-        return file.HasMetadata && file.GetMetadataReader().GetTableRowCount(TableIndex.ImplMap) > 0;
+        if (!file.HasMetadata)
+        {
+            return null;
+        }
+
+        // Only the symbols say where the sources are, so a package without embedded ones need not be read.
+        var hasSymbols =
+            File.Exists(Path.ChangeExtension(path, ".pdb"))
+            || file.ReadDebugDirectory().Any(static entry => entry.Type == DebugDirectoryEntryType.EmbeddedPortablePdb);
+        using var module = hasSymbols ? Read(path, resolver: null) : null;
+        return module is not null && WovenImage.IsBuiltHere(module, path) ? ModuleRole.Application
+            : file.GetMetadataReader().GetTableRowCount(TableIndex.ImplMap) > 0 ? ModuleRole.Native
+            : null;
     }
 
     /// <summary>Returns the path of the copy.</summary>
@@ -35,15 +48,7 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
             resolver.AddSearchDirectory(searched);
         }
 
-        using var module = ModuleDefinition.ReadModule(
-            path,
-            new()
-            {
-                AssemblyResolver = resolver,
-                SymbolReaderProvider = new DefaultSymbolReaderProvider(throwIfNoSymbol: false),
-                ThrowIfSymbolsAreNotMatching = false,
-            }
-        );
+        using var module = Read(path, resolver);
 
         // The key includes the file's length, because a coverage collector rewrites the file but keeps its MVID.
         var folder = cache.GetOrBuild(
@@ -57,6 +62,17 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
         return Path.Combine(folder, Path.GetFileName(path));
     }
 
+    private static ModuleDefinition Read(string path, IAssemblyResolver? resolver) =>
+        ModuleDefinition.ReadModule(
+            path,
+            new()
+            {
+                AssemblyResolver = resolver,
+                SymbolReaderProvider = new DefaultSymbolReaderProvider(throwIfNoSymbol: false),
+                ThrowIfSymbolsAreNotMatching = false,
+            }
+        );
+
     private void Write(ModuleDefinition module, string folder, ModuleRole role)
     {
         // This drops code that was compiled ahead of time, which would not call the hooks.
@@ -67,6 +83,11 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
         if (role == ModuleRole.Scenario)
         {
             patcher.WatchDiscardedTasks();
+        }
+
+        if (role is ModuleRole.Application or ModuleRole.Scenario)
+        {
+            patcher.WatchStaticConstructors();
         }
 
         module.Write(

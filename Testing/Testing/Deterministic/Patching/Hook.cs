@@ -17,11 +17,20 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName)
     /// <summary>The target that stands for each place at which the assembly of a scenario drops a task. It gets the task and the place.</summary>
     public const string DiscardedTask = "discarded task";
 
+    /// <summary>The targets that stand for the start and the end of each static constructor of the application. They get its type.</summary>
+    public const string ConstructorBegins = "static constructor begins";
+
+    /// <inheritdoc cref="ConstructorBegins"/>
+    public const string ConstructorEnds = "static constructor ends";
+
     /// <summary>The class that is added to the core library. It has a field with the function pointer for each target.</summary>
     public const string Holder = "SimulationHooks";
 
     /// <summary>Its method that says whether the current thread runs simulated code.</summary>
     public const string Setter = "SetSimulated";
+
+    /// <summary>Whether the target is in the user's code, and not in the runtime or in Wetware.</summary>
+    public bool IsOfApplication => Target is AnyImport or DiscardedTask or ConstructorBegins or ConstructorEnds;
 
     public static Hook[] FindAll() =>
         [

@@ -83,12 +83,7 @@ internal sealed class ModulePatcher
     /// <summary>Shows the simulator each task that the module drops.</summary>
     public void WatchDiscardedTasks()
     {
-        var note = new MethodDefinition("<NoteDiscarded>", MethodAttributes.Assembly | MethodAttributes.Static, Types.Void)
-        {
-            Parameters = { new(Types.Object), new(Types.Object) },
-        };
-        note.Body.GetILProcessor().Emit(OpCodes.Ret);
-        Intercept(note, _hooks[Hook.DiscardedTask], Hook.DiscardedTask);
+        var note = AddRelay("DiscardedTask", Hook.DiscardedTask);
         foreach (var method in _module.GetTypes().SelectMany(static type => type.Methods).Where(static method => method.HasBody))
         {
             var drops = method.Body.Instructions.Where(static one => CallResults.IsDiscardedTask(one.Previous, one)).ToList();
@@ -113,8 +108,35 @@ internal sealed class ModulePatcher
 
             drops.ForEach(drop => method.Body.GetILProcessor().InsertAfter(drop, Create(OpCodes.Call, note)));
         }
+    }
 
-        _module.Types.Add(new("", "<Simulation>", TypeAttributes.Abstract | TypeAttributes.Sealed, Types.Object) { Methods = { note } });
+    /// <summary>Shows the simulator the start and the end of the static constructor of each type that has static state.</summary>
+    public void WatchStaticConstructors()
+    {
+        var begins = AddRelay("ConstructorBegins", Hook.ConstructorBegins);
+        var ends = AddRelay("ConstructorEnds", Hook.ConstructorEnds);
+        var core = Types.CoreLibrary;
+        var handle = new TypeReference(nameof(System), nameof(RuntimeTypeHandle), _module, core, valueType: true);
+        foreach (var type in _module.GetTypes().Where(ModuleWeaver.EnsureStaticConstructor))
+        {
+            TypeReference own = type.HasGenericParameters ? type.MakeGenericInstanceType([.. type.GenericParameters]) : type;
+            var body = type.GetStaticConstructor().Body;
+            var code = body.GetILProcessor();
+            body.SimplifyMacros();
+
+            // A branch to a return must reach the call, so the return itself becomes the call's first instruction.
+            foreach (var exit in body.Instructions.Where(static one => one.OpCode == OpCodes.Ret).ToList())
+            {
+                exit.OpCode = OpCodes.Nop;
+                Array.ForEach([Create(OpCodes.Ret), .. Show(own, ends).Reverse()], one => code.InsertAfter(exit, one));
+            }
+
+            var first = body.Instructions[0];
+            Show(own, begins).ToList().ForEach(one => code.InsertBefore(first, one));
+        }
+
+        IEnumerable<Instruction> Show(TypeReference type, MethodDefinition relay) =>
+            [Create(OpCodes.Ldtoken, type), Create(OpCodes.Box, handle), Create(OpCodes.Call, relay)];
     }
 
     private static string NameOf(MethodDefinition method)
@@ -166,6 +188,17 @@ internal sealed class ModulePatcher
 
         code.Emit(OpCodes.Call, real);
         code.Emit(OpCodes.Ret);
+    }
+
+    /// <summary>Adds a method that only passes its objects to a hook.</summary>
+    private MethodDefinition AddRelay(string name, string target)
+    {
+        var relay = new MethodDefinition("Note", MethodAttributes.Assembly | MethodAttributes.Static, Types.Void);
+        Array.ForEach(_hooks[target].Handler.GetParameters(), _ => relay.Parameters.Add(new(Types.Object)));
+        relay.Body.GetILProcessor().Emit(OpCodes.Ret);
+        Intercept(relay, _hooks[target], target);
+        _module.Types.Add(new("", $"<{name}>", TypeAttributes.Abstract | TypeAttributes.Sealed, Types.Object) { Methods = { relay } });
+        return relay;
     }
 
     private void Require(string type, string member)

@@ -9,6 +9,9 @@ internal enum ModuleRole
     /// <summary>It calls native code, which is only observed.</summary>
     Native,
 
-    /// <summary>It has the scenario. Its native calls and the tasks that it drops are observed.</summary>
+    /// <summary>It is the user's own code. Its native calls and its static constructors are observed.</summary>
+    Application,
+
+    /// <summary>It has the scenario. The tasks that it drops are observed too.</summary>
     Scenario,
 }

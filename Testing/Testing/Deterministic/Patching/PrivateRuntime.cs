@@ -71,17 +71,17 @@ internal sealed record PrivateRuntime(string Host, string Program)
             patched[name] = patcher.Patch(paths[name], ModuleRole.Hooked);
         }
 
-        if (
-            Array.Find(hooks, hook => hook.Target is not (Hook.AnyImport or Hook.DiscardedTask) && !patcher.Found.Contains(hook.Target)) is
-            { } missing
-        )
+        if (Array.Find(hooks, hook => !hook.IsOfApplication && !patcher.Found.Contains(hook.Target)) is { } missing)
         {
             throw ModulePatcher.Unknown(missing.Target);
         }
 
-        foreach (var (name, path) in paths.Where(static one => IsForeign(one.Key, one.Value) && AssemblyPatcher.HasImports(one.Value)))
+        foreach (var (name, path) in paths.Where(one => IsForeign(one.Key, one.Value) && one.Value != scenario.Location))
         {
-            patched[name] = path == scenario.Location ? path : patcher.Patch(path, ModuleRole.Native);
+            if (AssemblyPatcher.RoleOf(path) is { } role)
+            {
+                patched[name] = patcher.Patch(path, role);
+            }
         }
 
         patched[scenario.GetName().Name!] = patcher.Patch(scenario.Location, ModuleRole.Scenario);

@@ -44,6 +44,12 @@ internal sealed class ClusterCampaign : IDisposable
         _runtime = PrivateRuntime.Prepare(_scenario.Module.Assembly, replacements, ((Action)Worker.Serve).Method);
     }
 
+    /// <summary>
+    /// Whether the scenario is a user's: its static fields start anew, and faults must reach its hosts. Wetware's own fuzzers keep their
+    /// counters in static fields, and judge their coverage themselves.
+    /// </summary>
+    public bool IsOfUser { get; init; }
+
     public void Dispose() => EndWorker();
 
     public async Task<List<ClusterRun>> RunAsync()
@@ -53,6 +59,7 @@ internal sealed class ClusterCampaign : IDisposable
             : null;
         var first = FuzzOptions.SeedOr(_options.Seed);
         var runs = new List<ClusterRun>();
+        var coverage = new FaultCoverage();
         foreach (
             var plan in replay is null ? Enumerable.Range(0, _options.Runs).Select(number => new RunPlan(first + (ulong)number)) : [replay]
         )
@@ -74,7 +81,13 @@ internal sealed class ClusterCampaign : IDisposable
             }
 
             runs.Add(result.Run);
+            coverage.Add(result);
             _options.OnRun?.Invoke(result.Run);
+        }
+
+        if (IsOfUser && !_options.Accepts.HasFlag(GapKinds.HostWithoutFault))
+        {
+            coverage.Require(first);
         }
 
         return runs;
@@ -100,7 +113,10 @@ internal sealed class ClusterCampaign : IDisposable
                 Argument = argument ?? _options.Argument,
             },
             plan
-        );
+        )
+        {
+            ResetsStatics = IsOfUser && !_options.Accepts.HasFlag(GapKinds.StaticFields),
+        };
         var result = await _worker.RunAsync(request, _cancellation).ConfigureAwait(false);
         if (result.IsLast)
         {

@@ -37,7 +37,7 @@ internal sealed record FailedRun(RunPlan Plan, RunResult Result, Repetition Repe
                 {
                     Repetition.Exact => ", the same in a second process",
                     Repetition.OnlyAfterOtherRuns =>
-                        ": a fresh process does NOT fail so. Earlier runs have left state behind; avoid static fields",
+                        ": a fresh process does NOT fail so. Earlier runs have left state behind; look for static fields, such as those of a package",
                     Repetition.Nondeterministic =>
                         ": fresh processes have OTHER schedules. Something escapes, such as native code or a real file",
                     _ => "",

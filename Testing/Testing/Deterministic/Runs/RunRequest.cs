@@ -10,6 +10,9 @@ internal sealed record RunRequest(string Type, string Method, ClusterSimulatorOp
     /// <summary>The parent's, so that the scenario finds the files beside its assembly.</summary>
     public string BaseDirectory { get; init; } = AppContext.BaseDirectory;
 
+    /// <summary>Whether the static fields of the application start anew in each run.</summary>
+    public bool ResetsStatics { get; init; }
+
     /// <summary>Where the parent finds the native libraries of packages.</summary>
     public string[] NativeFolders { get; init; } =
         (AppContext.GetData("NATIVE_DLL_SEARCH_DIRECTORIES") as string ?? "").Split(

@@ -25,6 +25,9 @@ internal sealed record RunResult(ClusterRun Run, SimulationProblem? Problem)
 
     public GeneratedItem[] Items { get; init; } = [];
 
+    /// <inheritdoc cref="Nemesis.Exposure"/>
+    public Dictionary<string, bool> Exposure { get; init; } = [];
+
     /// <summary>Whether the worker can take no further run.</summary>
     public bool IsLast { get; init; }
 

@@ -7,6 +7,7 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Linearizability;
 using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
 using Wetware.Testing.Deterministic.Os;
 using Wetware.Testing.Deterministic.Patching;
 using Wetware.Testing.Deterministic.Scenarios;
@@ -44,6 +45,7 @@ internal static class Worker
         Isolation.Apply();
         var setSimulated = Hook.InstallAll();
         var assets = new PackageAssets();
+        var statics = new ApplicationStatics();
         var debuggerTimeout = TimeSpan.FromSeconds(DebuggerSecondsMax);
         foreach (var request in requests.GetConsumingEnumerable())
         {
@@ -51,11 +53,12 @@ internal static class Worker
             assets.Folders = [.. request.NativeFolders, request.BaseDirectory];
             SpinWait.SpinUntil(() => !request.Options.WaitsForDebugger || Debugger.IsAttached, debuggerTimeout);
             debuggerTimeout = TimeSpan.Zero;
-            var result = Run(request, setSimulated);
+            var result = Run(request, setSimulated, request.ResetsStatics ? statics.Fields : null);
             var isFull =
                 Environment.WorkingSet > Math.Min(MemoryBytesMax, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 5)
                 || Directory.GetDirectories("/proc/self/task").Length > ThreadsMax;
-            output.WriteLine($"\n{RunResult.Prefix}{JsonSerializer.Serialize(result with { IsLast = result.IsLast || isFull })}");
+            var isLast = result.IsLast || isFull || !statics.TryRestore();
+            output.WriteLine($"\n{RunResult.Prefix}{JsonSerializer.Serialize(result with { IsLast = isLast })}");
         }
     }
 
@@ -67,7 +70,7 @@ internal static class Worker
         return method.CreateDelegate<Func<SimulatedCluster, Task>>(method.IsStatic ? null : RuntimeHelpers.GetUninitializedObject(type));
     }
 
-    private static RunResult Run(RunRequest request, nint setSimulated)
+    private static RunResult Run(RunRequest request, nint setSimulated, StaticFields? statics)
     {
         var (_, _, options, plan) = request;
         var scenario = Find(request);
@@ -76,6 +79,7 @@ internal static class Worker
         using var kernel = new Kernel(~plan.Seed ^ ((ulong)plan.Variant << 48), setSimulated, options.Watchdog)
         {
             StepsMax = options.StepsMax,
+            Statics = statics,
             Scenario = scenario.Method.Module.Assembly,
         };
         var items = new ItemSource(plan.Seed, plan.Kept);
@@ -92,6 +96,7 @@ internal static class Worker
                     ? [new(GapKinds.CaughtAssertion, caught.GetType().Name)]
                     : Array.Empty<Gap>(),
                 .. kernel.Runtime.NativeLibraries.Select(static name => new Gap(GapKinds.ExternalCall, $"the native library {name}")),
+                .. options.Accepts.HasFlag(GapKinds.StaticFields) ? [new(GapKinds.StaticFields, "all types")] : Array.Empty<Gap>(),
                 .. kernel.Runtime.Discarded.Gaps.Distinct(),
                 .. kernel.Runtime.FailedRequests.Select(static text => new Gap(GapKinds.UnobservedWork, text)),
             ],
@@ -116,6 +121,7 @@ internal static class Worker
         return result with
         {
             Output = cluster.Output,
+            Exposure = cluster.Exposure,
             Items = [.. items.Used],
             IsLast = isDirty || failure is EscapeException,
         };

@@ -20,6 +20,9 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
 
     public List<InjectedFault> Injected { get; } = [];
 
+    /// <summary>The hosts besides the nodes that faults were meant for, and whether each still ran when one began.</summary>
+    public Dictionary<string, bool> Exposure { get; } = [];
+
     public bool HasRun { get; private set; }
 
     public async Task RunAsync(TimeSpan duration, SimulatedFaults kinds)
@@ -33,6 +36,8 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
         }
 
         HasRun = true;
+        var targets = _targets.Others;
+        var earlierHosts = cluster.Hosts.Count;
         kinds &= deployment.Nodes.Count == 0 ? SimulatedFaults.Infrastructure : SimulatedFaults.All;
         var choices = Enum.GetValues<SimulatedFaults>()
             .Where(kind => int.IsPow2((int)kind) && kinds.HasFlag(kind))
@@ -76,6 +81,12 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
             await Task.WhenAll(givesUpDisks ? faults : []).ConfigureAwait(false);
             operation = OperateAsync(step);
             handover = givesUpDisks ? operation : handover;
+        }
+
+        targets.AddRange(cluster.Hosts.Skip(earlierHosts));
+        foreach (var host in targets.Where(static host => host is { IsNode: false, IsSpared: false }))
+        {
+            Exposure.TryAdd(host.Name, false);
         }
 
         await Task.WhenAll([.. faults, operation, Task.Delay((int)duration.TotalMilliseconds - reached)]).ConfigureAwait(false);
@@ -122,6 +133,7 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
         _active.Add(key);
         kernel.Write("*", $"fault: {step.Name} of {host} for {step.Milliseconds} ms", isOfApplication: true);
         Note(step, host);
+        _targets.Others.ForEach(other => Exposure[other.Name] = true);
         var undo = Apply(step, host);
         await Task.Delay(step.Milliseconds).ConfigureAwait(false);
         kernel.Write("*", $"fault ends: {step.Name} of {host}", isOfApplication: true);

@@ -1,0 +1,23 @@
+using System.Net.Sockets;
+using System.Reflection;
+using Wetware.Linearizability.Races;
+using Wetware.Linearizability.Weaving;
+
+namespace Wetware.Testing.Deterministic.Runs;
+
+/// <summary>The static fields of the user's own assemblies in one worker. What cannot be restored in place needs a new process.</summary>
+internal sealed class ApplicationStatics
+{
+    /// <summary>Only the user's own assemblies report their static constructors.</summary>
+    public StaticFields Fields { get; } = new(static _ => true, IsRestored);
+
+    /// <summary>Call it between runs. Returns false if some state of the last run remains, such as the connections of a client.</summary>
+    public bool TryRestore()
+    {
+        Fields.Restore(static _ => false);
+        return Fields.Kept.Count == 0 && !Fields.Objects.Any(static one => one is HttpMessageInvoker or HttpMessageHandler or Socket);
+    }
+
+    private static bool IsRestored(Assembly assembly) =>
+        !ThreadSafety.IsBaseLibrary(assembly) && assembly != typeof(Worker).Assembly && !Sandbox.IsTestTool(assembly.GetName().Name!);
+}

@@ -1,0 +1,47 @@
+using Wetware.Linearizability;
+
+namespace Wetware.Testing.Deterministic.Runs;
+
+/// <summary>
+/// Finds a host that faults cannot reach, because its program always ends before they begin. A host that ran during a fault and was not
+/// chosen is no such host: that is chance, and would make a test fail for some seeds.
+/// </summary>
+internal sealed class FaultCoverage
+{
+    /// <summary>In fewer runs, the first fault may have come late by chance.</summary>
+    private const int RunsMin = 10;
+
+    private readonly SortedDictionary<string, int> _missed = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _reached = [];
+
+    public void Add(RunResult result)
+    {
+        foreach (var (host, isExposed) in result.Exposure)
+        {
+            if (isExposed)
+            {
+                _reached.Add(host);
+            }
+            else if (result.Run.Faults.Count > 0)
+            {
+                _missed[host] = _missed.GetValueOrDefault(host) + 1;
+            }
+        }
+    }
+
+    /// <exception cref="SimulationException">There is such a host.</exception>
+    public void Require(ulong seed)
+    {
+        if (_missed.FirstOrDefault(one => one.Value >= RunsMin && !_reached.Contains(one.Key)) is ({ } host, var runs))
+        {
+            throw new SimulationException(
+                SimulationProblem.Escape,
+                $"{new Gap(GapKinds.HostWithoutFault, host)} in {runs} runs, because its program had always ended before a fault began; "
+                    + $"give it more work, or set its {nameof(SimulatedHost.IsSpared)}; {Gap.Remedy(GapKinds.HostWithoutFault)}"
+            )
+            {
+                Seed = seed,
+            };
+        }
+    }
+}
