@@ -89,8 +89,13 @@ public sealed class QueueMachine : IDisposable
     public long SnapshotBytes => QueueSnapshot.Measure(_state, _sessions);
 
     /// <summary>The part of <see cref="SnapshotBytes"/> that an <see cref="IPartWriter"/> refers to, and does not write again.</summary>
+    /// <remarks>
+    /// Keys in parts do not count, so the disk keeps room for writing them all: a thousand deletions can outdate a gibibyte of parts. Only
+    /// the parts of a snapshot in progress count, because that room has been used for them.
+    /// </remarks>
     public long SharedBytes =>
-        _state.Payloads.IsLarge ? _state.Payloads.BytesStored + (_state.Messages.Parts.Count * SavedMessageFormat.BytesUsual) : 0;
+        (_state.Payloads.IsLarge ? _state.Payloads.BytesStored + (_state.Messages.Parts.Count * SavedMessageFormat.BytesUsual) : 0)
+        + Math.Min(_state.KeyParts.WrittenBytes, QueueSnapshot.Measure(_state.Keys));
 
     /// <summary>
     /// Bytes of memory that the machine uses for messages, keys and replies, including free blocks. A machine that is restored from a

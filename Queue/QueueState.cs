@@ -18,6 +18,7 @@ internal sealed class QueueState : IDisposable
     public readonly MessageStore Messages;
     public readonly ColdStore Cold;
     public readonly PayloadStore Payloads;
+    public readonly KeyParts KeyParts;
     public readonly QueueTable Queues = new();
     public readonly TimerSchedule Timers = new();
     public readonly KeySetReclaimer ForgottenKeys = new();
@@ -42,6 +43,7 @@ internal sealed class QueueState : IDisposable
             Math.Max(payloads.CacheBytes / Limits.IndexCachePart, payloads.CacheBytes - Payloads.BytesHeld)
         );
         Keys = new KeyTable(leaves, new LargeValues(Payloads), new ChangeLog(payloads));
+        KeyParts = new KeyParts(payloads);
         Lifecycle = new MessageLifecycle(this);
     }
 
@@ -115,6 +117,7 @@ internal sealed class QueueState : IDisposable
         Payloads.Dispose();
         Cold.Dispose();
         Messages.Parts.Dispose();
+        KeyParts.Dispose();
     }
 
     /// <summary>Moves some of the indexes out of memory, and frees some of their files. It changes no replicated state.</summary>

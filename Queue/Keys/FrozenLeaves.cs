@@ -6,12 +6,17 @@ namespace Wetware.Queue.Keys;
 /// <summary>A copy of the leaves that one thread at a time can read until it is released.</summary>
 /// <param name="leaves">The leaves by their numbers.</param>
 /// <param name="cells">Has their deltas.</param>
-internal sealed class FrozenLeaves(PagedArray<KeyLeaf> leaves, SlabAllocator cells)
+/// <param name="version">See <see cref="LeafCache.EndVersion"/>.</param>
+internal sealed class FrozenLeaves(PagedArray<KeyLeaf> leaves, SlabAllocator cells, int version)
 {
     private byte[]? _content;
 
     /// <summary>The leaves that have keys, in their order.</summary>
     public int[] Numbers => field ??= Sort();
+
+    public int Version => version;
+
+    public ref readonly KeyLeaf this[int number] => ref leaves[number];
 
     /// <summary>The keys of a leaf. Valid until the next leaf or block is read.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>

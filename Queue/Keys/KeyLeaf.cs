@@ -48,6 +48,9 @@ internal struct KeyLeaf
     /// <summary>The epoch in which <see cref="Bytes"/> was allocated. It tells whether a frozen copy shares that array.</summary>
     public int Epoch;
 
+    /// <summary>When its keys were last changed, by the count of <see cref="LeafCache.EndVersion"/>. Eviction is no change.</summary>
+    public int Version;
+
     /// <summary>The leaf's handle in the list of the <see cref="LeafCache"/>; 0 without <see cref="Bytes"/>.</summary>
     public int LruHandle;
 }

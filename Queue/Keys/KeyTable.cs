@@ -198,6 +198,9 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     /// <summary>Must be called at the end of each command.</summary>
     public void EndChange() => _isChanging = false;
 
+    /// <inheritdoc cref="KeyTree.StartLeaf"/>
+    public int StartLeaf(ReadOnlySpan<byte> key) => _tree.StartLeaf(key);
+
     /// <summary>Adds a key from a snapshot.</summary>
     /// <returns>False if the table contains the key already.</returns>
     public bool Restore(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong revision, ulong expires, uint account)

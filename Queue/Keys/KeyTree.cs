@@ -210,6 +210,19 @@ internal sealed class KeyTree
         return record.Large.Length == 0 || _large.Claim(leaf, record);
     }
 
+    /// <summary>Makes an empty last leaf for a key that is greater than all others, and returns that leaf.</summary>
+    public int StartLeaf(ReadOnlySpan<byte> key)
+    {
+        Seek(key);
+        Invariant.Check(_leaves[_cursor.Leaf].Next == 0 && _cursor.At == _leaves.Read(_cursor.Leaf).Count);
+        if (_cursor.At > 0)
+        {
+            Split(key);
+        }
+
+        return SeekLeaf(key);
+    }
+
     /// <summary>Removes a key that exists.</summary>
     public void Remove(ReadOnlySpan<byte> key)
     {

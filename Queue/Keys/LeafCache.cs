@@ -18,6 +18,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     private readonly Stack<int> _free = new();
     private readonly WriteBuffer _buffer = new(leafBytes, bytesMax);
     private int _last;
+    private int _version = 1;
 
     /// <summary>The position of the round-robin search for leaves with deltas.</summary>
     private int _swept;
@@ -125,7 +126,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
 
         _buffer.CountChange();
-        leaf.Used = used;
+        SetUsed(ref leaf, used);
         return true;
     }
 
@@ -210,11 +211,14 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return left == 0;
     }
 
+    /// <summary>Returns a version that no leaf exceeds, and that each later change does exceed.</summary>
+    public int EndVersion() => _version++;
+
     /// <summary>Returns a copy that another thread can read until <see cref="Release"/>.</summary>
     public FrozenLeaves Freeze()
     {
         _owner.Freeze();
-        return new(_leaves.Freeze(), _buffer.Freeze());
+        return new(_leaves.Freeze(), _buffer.Freeze(), EndVersion());
     }
 
     public void Release()
@@ -251,7 +255,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     {
         ref var leaf = ref Own(number);
         FreeBlock(ref leaf);
-        leaf.Used = used;
+        SetUsed(ref leaf, used);
         if (used == 0)
         {
             Drop(ref leaf);
@@ -276,7 +280,14 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
             }
         }
 
+        SetUsed(ref leaf, used);
+    }
+
+    /// <summary>Each change of a leaf's keys must pass here, also one that keeps its size. Otherwise, a snapshot would miss it.</summary>
+    private void SetUsed(ref KeyLeaf leaf, int used)
+    {
         leaf.Used = used;
+        leaf.Version = _version;
     }
 
     private bool TryAddDelta(ref KeyLeaf leaf, int used, ReadOnlySpan<byte> change, bool isRemoval)

@@ -17,6 +17,7 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="KeyCount">The number of keys with values.</param>
 /// <param name="HasLargeValues">Whether a value is among the payloads.</param>
 /// <param name="Leaves">The keys and their small values.</param>
+/// <param name="KeyParts">The leaves that an earlier snapshot has stored.</param>
 /// <param name="Cold">What the indexes have on disk.</param>
 /// <param name="Payloads">The payloads of the messages, and the large values.</param>
 internal sealed record FrozenState(
@@ -32,6 +33,7 @@ internal sealed record FrozenState(
     int KeyCount,
     bool HasLargeValues,
     FrozenLeaves Leaves,
+    KeyParts KeyParts,
     ColdStore.Frozen Cold,
     FrozenPayloads Payloads
 )
@@ -60,6 +62,7 @@ internal sealed record FrozenState(
             state.Keys.Count,
             state.Keys.Large.Count > 0,
             state.Keys.Leaves.Freeze(),
+            state.KeyParts.Freeze(QueueSnapshot.Measure(state.Keys) + state.Payloads.BytesStored),
             state.Cold.Freeze(),
             state.Payloads.Freeze()
         );
@@ -96,6 +99,7 @@ internal sealed record FrozenState(
         state.Messages.Cache.Release();
         state.Messages.Parts.Release();
         state.Keys.Leaves.Release();
+        state.KeyParts.Release();
         state.Cold.Release();
         state.Payloads.Release();
         foreach (var queue in Queues)

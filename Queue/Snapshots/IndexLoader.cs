@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Messages;
@@ -7,24 +5,19 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>Reads the messages of each queue from a snapshot, as <see cref="IndexWriter"/> or an earlier release has written them.</summary>
-/// <param name="bytes">The snapshot.</param>
-/// <param name="fields">Its fields.</param>
+/// <param name="fields">The snapshot's fields.</param>
+/// <param name="stored">Its parts.</param>
 /// <param name="version">The number of its format.</param>
 /// <param name="state">Receives the messages.</param>
 /// <param name="payloads">Finds their payloads.</param>
-internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int version, QueueState state, PayloadLoader payloads)
+internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, int version, QueueState state, PayloadLoader payloads)
     : IDisposable
 {
     private const int OldMessageBytesMin = 41;
     private const string Disorder = "the snapshot's messages are out of order";
-    private const string LacksPart = "the snapshot lacks a part of its index";
 
     private readonly StateBuilder _builder = new(state);
     private readonly List<(IndexRange Range, IndexPart Part)> _parts = [];
-    private byte[] _part = [];
-
-    /// <summary>Where the next part of the index is.</summary>
-    private long _position = payloads.IndexParts.Start;
 
     /// <summary>The first offset of the queue that is being read; the largest number before its first message.</summary>
     private ulong _first;
@@ -66,7 +59,6 @@ internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int
     /// <summary>Called after the last queue. The state takes the parts, so that its next snapshot can refer to them.</summary>
     public void End()
     {
-        SnapshotReader.Require(_position == payloads.IndexParts.End, LacksPart);
         state.Messages.Adopt(_parts);
         _parts.Clear();
     }
@@ -83,11 +75,7 @@ internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int
             return count;
         }
 
-        var end = Math.Min(payloads.IndexParts.End, bytes.Length);
-        SnapshotReader.Require(length > sizeof(uint) && length <= Math.Min(end - _position, Limits.IndexPartBytesMax), LacksPart);
-        _part = _part.Length < length ? new byte[length] : _part;
-        var isSound = ReadPart(_part.AsSpan(0, (int)length));
-        var reader = new SnapshotReader(bytes, _part, sizeof(uint), (int)length);
+        var reader = stored.Next(length);
         var before = _least;
         Load(queue, reader, (int)count);
         SnapshotReader.Require(!reader.HasMore, "the snapshot contains extra bytes");
@@ -99,39 +87,12 @@ internal sealed class IndexLoader(IStoredBytes bytes, SnapshotReader fields, int
         var isWhole =
             parts.RangeOf(queue.Number, state.Messages.OffsetOf(queue.Index.FindFrom(before))) == range
             && (before == 0 || parts.RangeOf(queue.Number, before - 1) != range);
-        if (isSound && isWhole && bytes.OpenPart(_position) is { } file)
+        if (isWhole && stored.OpenFile() is { } file)
         {
             _parts.Add((range, new IndexPart(file, (int)count)));
-            SnapshotReader.Require(file.Length == length, "the snapshot refers to a wrong file");
         }
 
-        _position += length;
         return count;
-    }
-
-    /// <summary>Reads the next part. A single flipped bit is corrected, as in the snapshot's own file; the digest proves the result.</summary>
-    /// <returns>Whether its file is sound.</returns>
-    private bool ReadPart(Span<byte> part)
-    {
-        try
-        {
-            bytes.Read(_position, part);
-        }
-        catch (IOException)
-        {
-            if (bytes.TryReadUnverified(_position, part) && (IsIntact(part) || BitCorrection.Correct(part, Crc32C.Empty) is not null))
-            {
-                return false;
-            }
-
-            throw;
-        }
-
-        var isIntact = IsIntact(part);
-        SnapshotReader.Require(isIntact || BitCorrection.Correct(part, Crc32C.Empty) is not null, "the snapshot's checksum does not match");
-        return isIntact;
-
-        static bool IsIntact(ReadOnlySpan<byte> part) => BinaryPrimitives.ReadUInt32LittleEndian(part) == Crc32C.Of(part[sizeof(uint)..]);
     }
 
     private void Load(LiveQueue queue, SnapshotReader reader, int count)

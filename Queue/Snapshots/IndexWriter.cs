@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Queue.Messages;
@@ -105,9 +104,7 @@ internal sealed class IndexWriter(FrozenState state, uint[] chunks)
             return null;
         }
 
-        var bytes = System.Runtime.InteropServices.MemoryMarshal.AsMemory(_encoded.WrittenMemory).Span;
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32C.Of(bytes[sizeof(uint)..]));
-        return new IndexPart(output.WritePart(bytes), count);
+        return new IndexPart(output.WritePart(SnapshotParts.Seal(_encoded)), count);
     }
 
     /// <returns>The number of messages, and whether all their payloads are in whole chunks.</returns>

@@ -7,13 +7,17 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="state">The state, to which the snapshot is attached.</param>
 internal sealed class PayloadLoader(QueueState state)
 {
+    /// <summary>More than the parts of the most messages and keys take.</summary>
+    private const ulong IndexBytesMax =
+        ((ulong)Limits.SlotsMax * 2 * SavedMessageFormat.BytesMax) + ((ulong)QueueLimits.KeyValuesMax * 2 * QueueLimits.KeyNameBytesMax);
+
     private readonly Dictionary<uint, Chunk> _chunks = [];
     private Chunk? _previous;
 
     /// <summary>Where the next chunk or copied record is.</summary>
     private long _position = sizeof(uint);
 
-    /// <summary>Where the parts of the index are.</summary>
+    /// <summary>Where the parts with messages and keys are.</summary>
     public (long Start, long End) IndexParts { get; private set; }
 
     /// <summary>Reads the lengths of the whole chunks, and from level 8 on their labels and the length of the parts of the index.</summary>
@@ -34,7 +38,7 @@ internal sealed class PayloadLoader(QueueState state)
         }
 
         var indexBytes = hasLabels ? reader.UInt64() : 0;
-        SnapshotReader.Require(indexBytes <= (ulong)Limits.SlotsMax * 2 * SavedMessageFormat.BytesMax, "the snapshot exceeds a limit");
+        SnapshotReader.Require(indexBytes <= IndexBytesMax, "the snapshot exceeds a limit");
         IndexParts = (_position, _position + (long)indexBytes);
         _position = IndexParts.End;
     }

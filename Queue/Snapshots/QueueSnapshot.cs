@@ -14,7 +14,7 @@ namespace Wetware.Queue.Snapshots;
 /// </summary>
 /// <remarks>
 /// The sections, in order:
-/// 1. For a large state: the full payload chunks, and then the ranges of the message index, as separate files (parts).
+/// 1. For a large state: the full payload chunks, the ranges of the message index, and then the clean keys, as separate files (parts).
 /// 2. All other payloads as records, queue by queue in the order of their offsets, and then the other large values.
 /// 3. The fields: the lengths of the chunks, the clock, the queues with their dedupe keys and messages, the keys with their values, and the
 ///    sessions with their replies.
@@ -52,8 +52,11 @@ internal static class QueueSnapshot
         var chunks = state.Payloads.WriteChunks(output as IPartWriter, appended, hasLabels);
         var index = new IndexWriter(state, chunks);
         index.WriteParts(output as IPartWriter);
-        var start = magic.Length + appended.Sum(static chunk => (long)chunk.Bytes) + index.PartBytes;
-        start += SaveRecords(writer, state, index, chunks);
+        var keys = new KeyWriter(state, chunks, output as IPartWriter);
+        keys.WriteParts();
+        var partBytes = index.PartBytes + keys.PartBytes;
+        var start = magic.Length + appended.Sum(static chunk => (long)chunk.Bytes) + partBytes;
+        start += SaveRecords(writer, state, index, keys, chunks);
         writer.UInt64(applied.Value);
         writer.UInt64(digest);
         if (hasLevel)
@@ -73,7 +76,7 @@ internal static class QueueSnapshot
 
         if (hasLabels)
         {
-            writer.UInt64((ulong)index.PartBytes);
+            writer.UInt64((ulong)partBytes);
         }
 
         writer.UInt64(state.Clock);
@@ -93,10 +96,11 @@ internal static class QueueSnapshot
             SaveQueue(ref writer, state, queue, index);
         }
 
-        SaveKeys(ref writer, state, chunks);
+        keys.Write(ref writer);
         SaveSessions(ref writer, sessions);
         writer.UInt64((ulong)start);
         writer.Seal();
+        keys.End();
     }
 
     /// <summary>About how many bytes <see cref="Save"/> would write.</summary>
@@ -104,11 +108,9 @@ internal static class QueueSnapshot
     {
         var bytes =
             state.Payloads.BytesStored
-            + state.Keys.Bytes
+            + Measure(state.Keys)
             + state.Letters.Bytes
-            + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual)
-            + ((long)state.Keys.Count * (KeyBytesMin + sizeof(uint)))
-            + ((long)state.Keys.Large.Count * LargeValueBytes);
+            + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual);
         // Each tick calls this, and an enumerator would allocate.
         for (var i = 0; i < state.Queues.All.Count; i++)
         {
@@ -120,8 +122,12 @@ internal static class QueueSnapshot
         return bytes + sessions.Bytes + ((long)sessions.Count * SessionBytesMin);
     }
 
+    /// <summary>About how many bytes the keys take in a snapshot, without their large values.</summary>
+    public static long Measure(KeyTable keys) =>
+        keys.Bytes + ((long)keys.Count * (KeyBytesMin + sizeof(uint))) + ((long)keys.Large.Count * LargeValueBytes);
+
     /// <summary>Copies the payloads that are not in whole chunks. Returns the number of written bytes.</summary>
-    private static long SaveRecords(SnapshotWriter writer, FrozenState state, IndexWriter index, uint[] chunks)
+    private static long SaveRecords(SnapshotWriter writer, FrozenState state, IndexWriter index, KeyWriter keys, uint[] chunks)
     {
         var written = 0L;
         foreach (
@@ -139,7 +145,7 @@ internal static class QueueSnapshot
             }
         }
 
-        foreach (var leaf in state.HasLargeValues ? state.Leaves.Numbers : [])
+        foreach (var leaf in state.HasLargeValues ? keys.UnsharedLeaves : [])
         {
             foreach (var entry in state.Leaves.Read(leaf, state.Cold))
             {
@@ -195,31 +201,6 @@ internal static class QueueSnapshot
             }
 
             writer.Put(bucket.Newest.Read(bucket.Newest.Count, keys!.Cells));
-        }
-    }
-
-    private static void SaveKeys(ref SnapshotWriter writer, FrozenState state, uint[] chunks)
-    {
-        writer.UInt64(state.Revision);
-        writer.UInt32((uint)state.KeyCount);
-        foreach (var leaf in state.Leaves.Numbers)
-        {
-            foreach (var entry in state.Leaves.Read(leaf, state.Cold))
-            {
-                ref readonly var record = ref entry.Record;
-                writer.Bytes(entry.Key);
-                writer.Bytes(entry.Small);
-                writer.UInt64(record.Revision);
-                writer.UInt64(record.Expires);
-                writer.UInt32(record.Account);
-                writer.UInt32((uint)record.Large.Length);
-                if (RecordLocation.Of(record.Large, chunks) is { Length: > 0 } place)
-                {
-                    writer.UInt32(place.Chunk);
-                    writer.UInt32(place.Start);
-                    writer.UInt64(record.ValueHash);
-                }
-            }
         }
     }
 

@@ -2,7 +2,6 @@ using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Frontier;
-using Wetware.Queue.Keys;
 using Wetware.Queue.Sessions;
 
 namespace Wetware.Queue.Snapshots;
@@ -22,8 +21,6 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
 
     /// <summary>The digit of the magic number. The older formats are still read, so that older data folders stay usable.</summary>
     private int _format;
-
-    private bool HasLargeValues => _format >= 7;
 
     private bool HasChunks => _format >= 6;
 
@@ -70,7 +67,8 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         var isFirst = _format == 1;
         var lastNumber = isFirst ? QueueLimits.QueuesMax : _reader.UInt32();
         SnapshotReader.Require(lastNumber <= int.MaxValue, "the snapshot's queue numbers are out of range");
-        using var index = new IndexLoader(bytes, _reader, _format, state, _payloads);
+        var parts = new SnapshotParts(bytes, _payloads.IndexParts);
+        using var index = new IndexLoader(_reader, parts, _format, state, _payloads);
         var queues = _reader.Count(QueueLimits.QueuesMax, QueueSnapshot.QueueBytesMin);
         for (var i = 0; i < queues; i++)
         {
@@ -87,9 +85,10 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         if (!isFirst)
         {
             state.Queues.RestoreLastNumber((int)lastNumber);
-            LoadKeys();
+            new KeyLoader(_reader, parts, _format, state, _payloads).Load();
         }
 
+        parts.End();
         LoadSessions(clock);
         state.Seal();
         End(start);
@@ -191,50 +190,6 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
             SnapshotReader.Require(key != UInt128.Zero, "the snapshot contains an impossible key");
             keys!.Add(key);
         }
-    }
-
-    private void LoadKeys()
-    {
-        var last = _reader.UInt64();
-        var count = _reader.Count(QueueLimits.KeyValuesMax, QueueSnapshot.KeyBytesMin);
-        for (var i = 0; i < count; i++)
-        {
-            var key = _reader.Bytes(QueueLimits.KeyNameBytesMax).ToArray();
-            var value = _reader.Bytes(QueueLimits.ValueBytesMax).ToArray();
-            var (revision, expires, account) = (_reader.UInt64(), _reader.UInt64(), ReadAccount());
-            SnapshotReader.Require(
-                key.Length > 0 && revision > 0 && revision <= last && (state.IsBounded || !Times.HasPassed(expires, state.Clock)),
-                "the snapshot contains a key in an impossible state"
-            );
-            var isNew =
-                HasLargeValues && _reader.UInt32() is > 0 and var length
-                    ? LoadLarge(
-                        key,
-                        value,
-                        length,
-                        new KeyRecord
-                        {
-                            Revision = revision,
-                            Expires = expires,
-                            Account = account,
-                        }
-                    )
-                    : state.Keys.Restore(key, value, revision, expires, account);
-            SnapshotReader.Require(isNew, "the snapshot contains a key or its value twice");
-        }
-
-        state.Keys.RestoreRevision(last);
-    }
-
-    private bool LoadLarge(byte[] key, byte[] small, uint length, KeyRecord saved)
-    {
-        SnapshotReader.Require(
-            small.Length == 0 && length <= QueueLimits.ValueBytesMax && LargeValues.Takes(key, (int)length),
-            "the snapshot contains a key in an impossible state"
-        );
-        saved.Large = _payloads.Add(new RecordLocation(_reader.UInt32(), _reader.UInt32(), length), hasHeaders: false);
-        saved.ValueHash = _reader.UInt64();
-        return state.Keys.Restore(key, saved);
     }
 
     private void LoadSessions(ulong clock)

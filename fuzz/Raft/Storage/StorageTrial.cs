@@ -10,13 +10,14 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Raft.Storage;
 
 /// <summary>
-/// A replica whose parts refer to the log, and whose snapshots share their index, is compared with one in memory. The power fails at any
+/// A replica whose parts refer to the log, and whose snapshots share their index and keys, is compared with one in memory. The power fails at any
 /// step, files are damaged, the disk fills, and the level is raised on the way.
 /// </summary>
 internal sealed class StorageTrial : IDisposable
 {
     private const int Rounds = 12;
     private const int Queues = 2;
+    private const int Keys = 400;
 
     private readonly QueueMachine _model = new();
     private readonly List<byte[]> _replies = [];
@@ -112,7 +113,7 @@ internal sealed class StorageTrial : IDisposable
         Start();
     }
 
-    /// <summary>Compares all messages with those of the model.</summary>
+    /// <summary>Compares all messages and keys with those of the model.</summary>
     public void Compare()
     {
         for (var queue = 1U; queue <= Queues; queue++)
@@ -132,20 +133,39 @@ internal sealed class StorageTrial : IDisposable
                 next = expected.Next;
             }
         }
+
+        Unless(KeysOf(_model).SequenceEqual(KeysOf(_replica.Machine)));
     }
 
-    private static QueueAnswer Scan(QueueMachine machine, uint queue, ulong from)
+    private static QueueAnswer Scan(QueueMachine machine, uint queue, ulong from) =>
+        Ask(machine, QueueQuery.Scan(new(queue), from, QueueLimits.ScanCountMax));
+
+    private static IEnumerable<(string Key, ulong Revision, string Value)> KeysOf(QueueMachine machine)
     {
-        var query = new ArrayBufferWriter<byte>();
+        for (KeyValue last = default; Ask(machine, QueueQuery.List(default, last.Key)).Keys is [_, ..] page; last = page[^1])
+        {
+            foreach (var key in page)
+            {
+                yield return (Convert.ToHexString(key.Key.Span), key.Revision, Convert.ToHexString(key.Value.Span));
+            }
+        }
+    }
+
+    private static QueueAnswer Ask(QueueMachine machine, QueueQuery query)
+    {
+        var question = new ArrayBufferWriter<byte>();
         var answer = new ArrayBufferWriter<byte>();
-        QueueCodec.Encode(QueueQuery.Scan(new(queue), from, QueueLimits.ScanCountMax), query);
-        machine.Query(query.WrittenSpan, answer);
+        QueueCodec.Encode(query, question);
+        machine.Query(question.WrittenSpan, answer);
         return QueueCodec.DecodeAnswer(answer.WrittenMemory);
     }
+
+    private static byte[] NameOf(int key) => System.Text.Encoding.UTF8.GetBytes($"key/{key:000}");
 
     private void Run()
     {
         var raisedAt = _random.Chance(0.5) ? 0 : _random.Between(1, Rounds / 2);
+        PutKeys(0, _random.Chance(0.7) ? Keys : 1);
         for (var round = 0; round < Rounds; round++)
         {
             if (round == raisedAt)
@@ -174,6 +194,7 @@ internal sealed class StorageTrial : IDisposable
         Compare();
         Do(QueueCommand.DeleteQueue(new(1)));
         Do(QueueCommand.DeleteQueue(new(2)));
+        DeleteKeys(0, Keys);
         Store();
         UnlessLive(FilesOf(".part").Length + FilesOf(".map").Length + FilesOf(".retained").Length == 0);
     }
@@ -311,10 +332,53 @@ internal sealed class StorageTrial : IDisposable
         Unless(Do(bytes.Written.ToArray()).Status == QueueStatus.Ok);
     }
 
+    /// <summary>Changes a few neighbouring keys, so that most leaves stay clean.</summary>
+    private void ChangeKeys()
+    {
+        var first = _random.Between(0, Keys - 1);
+        var count = _random.Between(1, Math.Min(40, Keys - first));
+        if (_random.Chance(0.7))
+        {
+            PutKeys(first, count);
+        }
+        else
+        {
+            DeleteKeys(first, count);
+        }
+    }
+
+    private void PutKeys(int first, int count)
+    {
+        foreach (var batch in Enumerable.Range(first, count).Chunk(50))
+        {
+            Transact([.. batch.Select(key => QueueOperation.Put(NameOf(key), NextValue()))]);
+        }
+    }
+
+    private void DeleteKeys(int first, int count)
+    {
+        foreach (var batch in Enumerable.Range(first, count).Chunk(50))
+        {
+            Transact([.. batch.Select(static key => QueueOperation.Delete(NameOf(key)))]);
+        }
+    }
+
+    private byte[] NextValue()
+    {
+        var value = new byte[_random.Chance(0.02) ? _random.Between(600, 1_500) : _random.Between(0, 100)];
+        _random.Fill(value);
+        return value;
+    }
+
     private void Work(int steps, double publishing)
     {
         for (var step = 0; step < steps; step++)
         {
+            if (_random.Chance(0.15))
+            {
+                ChangeKeys();
+            }
+
             var queue = _random.Chance(0.8) ? 1U : 2U;
             if (_random.Chance(publishing))
             {

@@ -60,6 +60,7 @@ foreach (var kind in (string[])["*.part", "*.map", "*.retained"])
     Require(Directory.GetFiles(Path.Combine(data, "log"), kind).Length > 0, $"the folder has no file {kind}");
 }
 
+Require(Directory.GetFiles(Path.Combine(data, "log"), "*.part").Any(IsPartWithKeys), "no part has keys");
 Require(digests.Count(line => line.StartsWith("group 1 ", StringComparison.Ordinal)) > 80, "a later snapshot has replaced the log");
 Require(
     digests.Exists(line => line.Contains($"digest {groups[0].Digest:x16}", StringComparison.Ordinal)),
@@ -112,6 +113,12 @@ async Task BackUpAsync(WetwareNode node)
 }
 
 void Save(string name, List<string> lines) => File.WriteAllLines(Path.Combine(fixture, name + ".txt"), lines);
+
+// A part with keys has the length of the first name after its checksum, and then that name.
+static bool IsPartWithKeys(string file) =>
+    File.ReadAllBytes(file) is { Length: > 8 } part
+    && part.AsSpan(8).StartsWith("snapshot/idle/"u8)
+    && part.AsSpan().IndexOf("snapshot/idle/200"u8) > 0;
 
 static void Require(bool condition, string problem)
 {

@@ -16,6 +16,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
     /// <summary>Stores so many bytes that snapshots refer to part files, instead of copying the payloads.</summary>
     public async Task WriteLargeAsync()
     {
+        await WriteIdleKeysAsync();
         await WriteBacklogAsync();
         var queue = await OpenAsync("large");
         for (var i = 0; i < 9; i++)
@@ -149,6 +150,16 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         }
 
         await queue.PublishAsync(Bytes(400_000), cancellationToken: limit);
+    }
+
+    /// <summary>Enough keys for a part, one of them with a large value. No later key falls between them.</summary>
+    private async Task WriteIdleKeysAsync()
+    {
+        for (var i = 100; i < 420; i++)
+        {
+            var key = $"{prefix}/idle/{i}";
+            await session.Keys.PutAsync(key, Bytes(i == 200 ? 2_000 : 500), cancellationToken: limit);
+        }
     }
 
     /// <summary>Enough messages below offset 65,536 for a part of the index, and enough after them to fill their last chunk.</summary>

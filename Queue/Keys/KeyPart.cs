@@ -1,0 +1,11 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Keys;
+
+/// <summary>The keys of consecutive leaves, as a snapshot has stored them.</summary>
+/// <param name="File">A checksum, and the keys with their small values.</param>
+/// <param name="Count">The number of keys.</param>
+/// <param name="Leaves">The numbers of the leaves, in their order.</param>
+/// <param name="Version">The part is outdated once one of its leaves has a higher <see cref="KeyLeaf.Version"/>.</param>
+/// <param name="HasLargeValues">Whether it refers to chunks, which a snapshot with few payloads does not have.</param>
+internal sealed record KeyPart(IStoredBytes File, int Count, int[] Leaves, int Version, bool HasLargeValues);
