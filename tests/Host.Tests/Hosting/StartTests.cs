@@ -111,11 +111,17 @@ public sealed class StartTests : IDisposable
     }
 
     [Fact]
-    public void Each_level_has_the_digest_of_its_blank_state() =>
-        Assert.Equal(
-            Enumerable.Range(ClusterLevel.First, ClusterLevel.Max).Select(level => ReplicatedQueues.Blank(level).Digest),
-            GroupFounding.BlankDigests.ToArray()
+    public void Each_level_has_the_digest_of_its_blank_state()
+    {
+        var digests = Enumerable
+            .Range(ClusterLevel.First, ClusterLevel.Max)
+            .Select(level => ReplicatedQueues.Blank(level).Digest)
+            .ToArray();
+        Assert.True(
+            GroupFounding.BlankDigests.SequenceEqual(digests),
+            $"BlankDigests must be:\n{string.Concat(digests.Select(static digest => $"0x{digest:x16},\n"))}"
         );
+    }
 
     [Fact]
     public void The_host_name_is_that_of_the_resolver() => Assert.Equal(Dns.GetHostName(), new NodeNetwork().ReadHostName());
