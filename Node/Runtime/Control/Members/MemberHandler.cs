@@ -172,7 +172,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
         {
             if (order is { Kind: MemberOrderKind.Add, Node.Value: 0 })
             {
-                if (!hosts.TryFind(order.Peer, out var addresses))
+                if (await FindRunningAsync(order.Peer, limit.Token).ConfigureAwait(false) is not { } addresses)
                 {
                     return Verdict.Refused($"node {order.Peer} is not running; 'ww ls' lists the running nodes");
                 }
@@ -206,6 +206,22 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
                 failure is OperationCanceledException ? $"member {status.Leader}, the leader, does not answer" : failure.Message
             );
         }
+    }
+
+    /// <summary>The addresses of a peer; null if it does not run. Gossip needs a moment to announce a peer that has just started.</summary>
+    private async Task<IReadOnlyList<Multiaddr>?> FindRunningAsync(PeerId peer, CancellationToken stop)
+    {
+        var retry = new Retry(TimeSpan.FromMilliseconds(50), env.Time) { Timeout = s_patience / 2, HasJitter = false };
+        IReadOnlyList<Multiaddr> addresses;
+        while (!hosts.TryFind(peer, out addresses))
+        {
+            if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
+            {
+                return null;
+            }
+        }
+
+        return addresses;
     }
 
     private CancellationTokenSource Limited(CancellationToken cancellationToken)
