@@ -144,6 +144,7 @@ internal sealed class Drill(SimulatedCluster cluster)
         var node = Launch(options);
         Nodes.Add(node);
         await Expect.UntilAsync(10, node.IsReadyAsync);
+        Expect.Equal(0, node.CountLogged("takes no locks"));
         node.Options = node.Options with { FoundAfter = Options.FoundAfter };
         return node;
     }

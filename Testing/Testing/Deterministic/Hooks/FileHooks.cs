@@ -51,7 +51,7 @@ internal static unsafe class FileHooks
     [Hook("GetFileSystemType", Runtime = 10)]
     public static long FileSystemType(int descriptor) => Find(descriptor) is OpenFile ? Ext4 : Hook.Real;
 
-    [Hook("FLock")]
+    [Hook("FLock", "libc.flock")]
     public static long Lock(int descriptor, int operation) =>
         (operation & Unlock) == 0 && Find(descriptor) is OpenFile file
             ? Result(file.Lock((operation & LockExclusive) != 0))
