@@ -106,7 +106,8 @@ internal sealed class CrawlSources
                 throw new CommandException($"crawl {earlier} is not done, so a recrawl would miss pages; crawl without --recrawl");
             }
 
-            // Pages that are fetched in full yield their links again, so a URL to which no page links any more gets no row.
+            // A crawl that needs the bodies fetches every page in full, and so finds all links again. It takes only the start URLs of the
+            // earlier crawl, or none if the command names its own. So a page to which nothing links any more is left out.
             var hasOwnStart = request.Seeds.Count > 0 || parsed.GetValue(_list) is not null;
 
             // The earlier crawl's URLs come first, because the first mention of a URL counts. Crawler traps are left out.

@@ -4,13 +4,14 @@ using Wetware.Core;
 namespace Wetware.Client.Hosting;
 
 /// <summary>
-/// Records the declaration of this copy (a running instance of the application) in a <see cref="DeclarationRecord"/>, and applies the
-/// declaration while it is the one in force. Not safe for concurrent use.
+/// Stores the settings that this copy (a running instance of the application) declares for one queue or recurring publish in a
+/// <see cref="DeclarationRecord"/>, which all copies share. Applies them while that record names them as the ones in force. Not safe for
+/// concurrent use.
 /// </summary>
 /// <param name="key">The key of the record.</param>
-/// <param name="subject">What is declared, for people.</param>
+/// <param name="subject">Names the queue or recurring publish in log messages.</param>
 /// <param name="declared">The settings of this build.</param>
-/// <param name="keys">The keys.</param>
+/// <param name="keys">The key-value store that has the record.</param>
 /// <param name="logger">The log.</param>
 internal sealed partial class DeclarationKeeper(
     string key,

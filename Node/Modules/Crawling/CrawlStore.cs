@@ -58,8 +58,8 @@ internal sealed class CrawlStore(IGroupRouter queues, Outboxes outboxes) : ICraw
     public Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear) =>
         queues.AskAsync(query with { IsStale = !isLinear }, CancellationToken.None);
 
-    /// <summary>Returns false if a key that the transaction expects has changed.</summary>
-    /// <exception cref="WetwareException">There is no room.</exception>
+    /// <summary>Commits the operations as one transaction. Returns false if a key that it expects has changed.</summary>
+    /// <exception cref="WetwareException">The cluster has no room, or refuses the transaction for another reason.</exception>
     public async Task<bool> TransactAsync(IReadOnlyList<QueueOperation> operations, CancellationToken cancellationToken)
     {
         var status = (await _commands.ExecuteAsync(QueueCommand.Transact(operations), cancellationToken).ConfigureAwait(false)).Status;

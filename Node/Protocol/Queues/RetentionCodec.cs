@@ -29,9 +29,9 @@ internal static class RetentionCodec
         }
     }
 
-    /// <summary>Adds the options to others.</summary>
-    /// <param name="wire">The options; defaults if the message has none.</param>
-    /// <param name="options">The other options.</param>
+    /// <summary>Returns a copy of a queue's options with the decoded retention settings.</summary>
+    /// <param name="wire">The encoded retention settings; defaults if the message has none.</param>
+    /// <param name="options">The queue's remaining settings.</param>
     public static QueueOptions Read(Generated.Retention.Reader wire, in QueueOptions options) =>
         options with
         {
