@@ -51,7 +51,13 @@ internal static class JoinDrills
         foreach (var node in waiting)
         {
             Expect.That(await node.SaysAsync(ConditionKind.NotJoined, "2 of 2 voters must be up"));
-            Expect.That(node.CountLogged("not a member of the cluster: ") is 1 or 2 && node.CountLogged("cluster yet") == 0);
+
+            // The reason can be the missing majority, then the stopped member, and then both. None is logged twice.
+            var reasons = node.Messages.FindAll(static one =>
+                one.Text.StartsWith("not a member of the cluster: ", StringComparison.Ordinal)
+            );
+            Expect.That(reasons.Count is >= 1 and <= 3 && reasons.Distinct().Count() == reasons.Count);
+            Expect.Equal(0, node.CountLogged("cluster yet"));
             Expect.That(node.CountLogged("names no peer") is 1 or 2);
         }
 
