@@ -44,7 +44,13 @@ if (args is ["copies", .. var options])
 // "clients" is the deprecated name of one drill. Its count of faults is taken as that of runs.
 if (args is ["clients", .. var counts])
 {
-    args = ["cluster", "--drills", "Transactions", .. counts.Select(static one => one.Replace("--faults", "--runs", StringComparison.Ordinal))];
+    args =
+    [
+        "cluster",
+        "--drills",
+        "Transactions",
+        .. counts.Select(static one => one.Replace("--faults", "--runs", StringComparison.Ordinal)),
+    ];
 }
 
 return Areas.Run("Looks for what breaks Wetware: simulations, hostile input and planted bugs. Every run prints its seed.", areas, args);

@@ -32,7 +32,8 @@ public sealed record Model<TState, TInput, TOutput>
         init
         {
             // A custom comparison invalidates the shortcuts of a built-in model, so clear them. Built-in models set them after this.
-field = value;
+field =
+                value;
             Monitor = null;
             HadNoEffect = null;
             Excludes = null;
