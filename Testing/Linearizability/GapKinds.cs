@@ -33,7 +33,7 @@ public enum GapKinds
 
     /// <summary>
     /// Static fields did not start anew in each run. It fails the test if it changes its own, and they are never restored, as with a
-    /// cancelled token source. If it is accepted, none start anew.
+    /// cancelled token source. If it is accepted, none start anew. The cluster simulator never resets those of packages.
     /// </summary>
     StaticFields = 1 << 5,
 

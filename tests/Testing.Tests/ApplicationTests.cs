@@ -11,6 +11,9 @@ namespace Wetware.Testing.Tests;
 [Long]
 public class ApplicationTests
 {
+    /// <summary>The one package that this assembly uses. Each run lists it.</summary>
+    private static readonly Gap s_package = new(GapKinds.StaticFields, "Cronos");
+
     [Fact]
     public Task A_program_runs_with_its_name_settings_switches_controllers_and_files() =>
         RunAsync(
@@ -60,7 +63,47 @@ public class ApplicationTests
             Assert.Equal((true, false), (worker.IsRunning, job.IsRunning));
         });
         Assert.Equal(["node1", "worker"], runs[0].Faults.Select(static fault => fault.Host).Distinct().Order());
-        Assert.Equal([new(GapKinds.HostWithoutFault, "job"), new(GapKinds.HostWithoutFault, "mock")], runs[0].Unchecked);
+        Assert.Equal([new(GapKinds.HostWithoutFault, "job"), new(GapKinds.HostWithoutFault, "mock"), s_package], runs[0].Unchecked);
+    }
+
+    [Fact]
+    public async Task A_consumer_in_a_worker_is_killed_and_charges_twice()
+    {
+        var found = await FailsAsync(ChargeAsync, Once with { Runs = 8 });
+        Assert.Contains("Duplicate item", found.Message, StringComparison.Ordinal);
+
+        static async Task ChargeAsync(SimulatedCluster cluster)
+        {
+            var charges = new List<byte>();
+            await cluster.StartNodesAsync(1);
+            await using var client = await cluster.ConnectAsync();
+            var orders = await client.Session.Queues.OpenAsync("orders");
+            await orders.PublishPooledAsync("1"u8);
+
+            // Only the worker's death can repeat the charge.
+            cluster.Nodes[0].IsSpared = true;
+            cluster.StartHost("worker", WorkAsync);
+            await cluster.InjectFaultsAsync(TimeSpan.FromSeconds(9), SimulatedFaults.Kill);
+            while ((await orders.StatsAsync()).Open > 0)
+            {
+                await Task.Delay(1_000);
+            }
+
+            Assert.Distinct(charges);
+
+            async Task WorkAsync(SimulatedHost _, CancellationToken stop)
+            {
+                await using var own = await cluster.ConnectAsync();
+                var queue = await own.Session.Queues.OpenAsync("orders", default, stop);
+                await queue.ProcessAsync(HandleAsync, null, stop);
+            }
+
+            async ValueTask HandleAsync(QueueMessage message, CancellationToken stop)
+            {
+                charges.Add(message.Payload.Span[0]);
+                await Task.Delay(5_000, stop);
+            }
+        }
     }
 
     [Fact]
@@ -96,6 +139,19 @@ public class ApplicationTests
             ShopController.Visitors.Add(Visits<int>.Name.Value);
             return Task.Delay(1 + ((new object().GetHashCode() ^ ShopController.Visitors.GetHashCode()) & 1023));
         }
+    }
+
+    [Fact]
+    public async Task The_packages_of_the_application_are_listed_for_their_static_fields_and_those_of_Wetware_are_not()
+    {
+        var seen = new List<ClusterRun>();
+        var runs = await RunAsync(ParseAsync, Once with { Runs = 2, OnRun = seen.Add });
+        Assert.All(runs, static run => Assert.Equal([s_package], run.Unchecked));
+        Assert.Equal(runs, seen);
+        var accepted = await RunAsync(ParseAsync, Once with { Accepts = GapKinds.StaticFields });
+        Assert.Equal([new(GapKinds.StaticFields, "all types")], accepted[0].Unchecked);
+
+        static Task ParseAsync(SimulatedCluster _) => Task.FromResult(Cronos.CronExpression.Parse("0 0 * * *"));
     }
 
     [Fact]
@@ -148,7 +204,7 @@ public class ApplicationTests
     {
         Assert.Contains("Accepts = GapKinds.CaughtAssertion", (await FailsAsync(SwallowAsync)).Message, StringComparison.Ordinal);
         var runs = await RunAsync(SwallowAsync, Once with { Accepts = GapKinds.CaughtAssertion });
-        Assert.Equal([new(GapKinds.CaughtAssertion, "FailException")], runs[0].Unchecked);
+        Assert.Equal([new(GapKinds.CaughtAssertion, "FailException"), s_package], runs[0].Unchecked);
         await RunAsync(static _ =>
             Assert.ThrowsAnyAsync<Xunit.Sdk.XunitException>(static () => Task.Run(static () => Assert.Fail("expected")))
         );
@@ -169,7 +225,7 @@ public class ApplicationTests
         });
         Assert.Matches(
             @"^the task that nobody awaits at ApplicationTests\.cs:\d+ had not ended; a request to node1 threw NotSupportedException$",
-            string.Join("; ", runs[0].Unchecked)
+            string.Join("; ", runs[0].Unchecked.Except([s_package]))
         );
         Assert.Contains("Accepts = GapKinds.UnobservedWork", (await FailsAsync(DropAsync)).Message, StringComparison.Ordinal);
         await RunAsync(DropAsync, Once with { Accepts = GapKinds.UnobservedWork });
@@ -186,7 +242,7 @@ public class ApplicationTests
     {
         Assert.Contains("Accepts = GapKinds.ExternalCall", (await FailsAsync(CallAsync)).Message, StringComparison.Ordinal);
         var runs = await RunAsync(CallAsync, Once with { Accepts = GapKinds.ExternalCall });
-        Assert.Equal([new(GapKinds.ExternalCall, "the native library libc")], runs[0].Unchecked);
+        Assert.Equal([new(GapKinds.ExternalCall, "the native library libc"), s_package], runs[0].Unchecked);
 
         static Task CallAsync(SimulatedCluster _) => Task.FromResult(ShopController.ProcessId());
     }

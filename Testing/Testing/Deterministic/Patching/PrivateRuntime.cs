@@ -9,7 +9,8 @@ namespace Wetware.Testing.Deterministic.Patching;
 /// <summary>A copy of this process's runtime and application with hooks. Most of its files are links; the originals are only read.</summary>
 /// <param name="Host">Its <c>dotnet</c>.</param>
 /// <param name="Program">The assembly that starts the worker.</param>
-internal sealed record PrivateRuntime(string Host, string Program)
+/// <param name="StatefulPackages">The application's packages that have static fields.</param>
+internal sealed record PrivateRuntime(string Host, string Program, string[] StatefulPackages)
 {
     private const string Launcher = "Wetware.Testing.Worker";
     private const string Framework = "Microsoft.NETCore.App";
@@ -76,13 +77,29 @@ internal sealed record PrivateRuntime(string Host, string Program)
             throw ModulePatcher.Unknown(missing.Target);
         }
 
+        List<string> users = [scenario.GetName().Name!];
+        HashSet<string> packages = [];
         foreach (var (name, path) in paths.Where(one => IsForeign(one.Key, one.Value) && one.Value != scenario.Location))
         {
-            if (AssemblyPatcher.RoleOf(path) is { } role)
+            var role = AssemblyPatcher.RoleOf(path);
+            if (role is not null)
             {
-                patched[name] = patcher.Patch(path, role);
+                patched[name] = patcher.Patch(path, role.Value);
+            }
+
+            if (role == ModuleRole.Application)
+            {
+                users.Add(name);
+            }
+            else
+            {
+                packages.Add(name);
             }
         }
+
+        var deployed = paths.Where(static one => !IsInstalled(one.Value)).ToDictionary();
+        deployed[users[0]] = scenario.Location;
+        var stateful = ApplicationPackages.WithStaticFields(deployed, users, packages);
 
         patched[scenario.GetName().Name!] = patcher.Patch(scenario.Location, ModuleRole.Scenario);
 
@@ -101,14 +118,14 @@ internal sealed record PrivateRuntime(string Host, string Program)
             .ToArray();
         var application = cache.GetOrBuild([runtime, .. own], folder => LinkApplication(folder, own, main));
         cache.DeleteExpired();
-        return new(Path.Combine(runtime, "dotnet"), Path.Combine(application, $"{Launcher}.dll"));
+        return new(Path.Combine(runtime, "dotnet"), Path.Combine(application, $"{Launcher}.dll"), stateful);
     }
 
     /// <summary>Whether it belongs to the application or its packages, and not to .NET, to Wetware, or to the tools that run a test.</summary>
     private static bool IsForeign(string name, string path) =>
-        !path.StartsWith(Path.Combine(Installation, "shared"), StringComparison.Ordinal)
-        && !name.StartsWith("Wetware.", StringComparison.Ordinal)
-        && !Sandbox.IsTestTool(name);
+        !IsInstalled(path) && !name.StartsWith("Wetware.", StringComparison.Ordinal) && !Sandbox.IsTestTool(name);
+
+    private static bool IsInstalled(string path) => path.StartsWith(Path.Combine(Installation, "shared"), StringComparison.Ordinal);
 
     private static Dictionary<string, string> AssemblyPaths(Assembly scenario) =>
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)

@@ -50,6 +50,12 @@ internal sealed class ClusterCampaign : IDisposable
     /// </summary>
     public bool IsOfUser { get; init; }
 
+    private bool ResetsStatics => IsOfUser && !_options.Accepts.HasFlag(GapKinds.StaticFields);
+
+    /// <summary>What the reset of static fields leaves out. Without that reset, the worker reports one gap for all types.</summary>
+    private IEnumerable<Gap> KeptStatics =>
+        ResetsStatics ? _runtime.StatefulPackages.Select(static name => new Gap(GapKinds.StaticFields, name)) : [];
+
     public void Dispose() => EndWorker();
 
     public async Task<List<ClusterRun>> RunAsync()
@@ -80,9 +86,10 @@ internal sealed class ClusterCampaign : IDisposable
                 );
             }
 
-            runs.Add(result.Run);
+            var run = result.Run with { Unchecked = [.. result.Run.Unchecked, .. KeptStatics] };
+            runs.Add(run);
             coverage.Add(result);
-            _options.OnRun?.Invoke(result.Run);
+            _options.OnRun?.Invoke(run);
         }
 
         if (IsOfUser && !_options.Accepts.HasFlag(GapKinds.HostWithoutFault))
@@ -115,7 +122,7 @@ internal sealed class ClusterCampaign : IDisposable
             plan
         )
         {
-            ResetsStatics = IsOfUser && !_options.Accepts.HasFlag(GapKinds.StaticFields),
+            ResetsStatics = ResetsStatics,
         };
         var result = await _worker.RunAsync(request, _cancellation).ConfigureAwait(false);
         if (result.IsLast)
