@@ -16,6 +16,10 @@ public class Tests
     };
 
     [Test]
+    public void The_runtime_is_the_one_that_the_script_chose() =>
+        Check($"{Environment.Version.Major}" == Environment.GetEnvironmentVariable("EXPECTED_RUNTIME"), $".NET {Environment.Version}");
+
+    [Test]
     public void Explore_passes_a_correct_counter() => Explorer.ExploreScenario(() => CountAsync(isAtomic: true), s_few);
 
     [Test]
@@ -27,8 +31,9 @@ public class Tests
         FailsAsync(() => Task.FromResult(Explorer.ExploreScenario(LoseAsync, s_few)), "CaughtAssertion");
 
     [Test]
-    public Task The_simulator_runs_a_node() =>
-        ClusterSimulator.RunAsync(
+    public async Task The_simulator_runs_a_node_and_lists_no_test_tool()
+    {
+        var runs = await ClusterSimulator.RunAsync(
             static async cluster =>
             {
                 await cluster.StartNodesAsync(1);
@@ -36,6 +41,8 @@ public class Tests
             },
             s_once
         );
+        Check(runs[0].Unchecked.Count == 0, string.Join('\n', runs[0].Unchecked));
+    }
 
     [Test]
     public Task The_simulator_finds_a_lost_assertion() =>

@@ -10,6 +10,11 @@ foreach (var use in typeof(Uses).GetMethods().Where(method => method.IsStatic &&
     {
         var summary = Explorer.ExploreScenario(use.CreateDelegate<Func<Task>>(), new() { Programs = 5, ShrinkSchedules = 200 });
         Console.WriteLine($"{use.Name}, {clock.Elapsed.TotalSeconds:0.0} s: {summary}");
+        if (use.Name == nameof(Uses.StaticFieldsOfGenerator) && !summary.Unchecked.Contains(new(GapKinds.StaticFields, "protobuf-net")))
+        {
+            failed++;
+            Console.WriteLine($"{use.Name} FAILED: the pass does not say that later runs kept the package's static fields");
+        }
     }
     catch (Exception failure) when (failure is LinearizabilityException or NotSupportedException)
     {
