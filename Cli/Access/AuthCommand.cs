@@ -163,7 +163,7 @@ internal static class AuthCommand
     /// <summary>The peer of an id or a file, and the roles of the certificate next to that file.</summary>
     private static (string? File, PeerId Peer, string[]? Roles) ReadPeer(string who, KeyKind kind, string ns)
     {
-        if (PeerId.TryParse(who, out var peer))
+        if (NamedPeer.IsIdAndNoFile(who, out var peer))
         {
             return (null, peer, null);
         }

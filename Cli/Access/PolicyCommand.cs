@@ -8,6 +8,7 @@ using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Access;
+using Wetware.Host.Platform.Settings;
 using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Access;
@@ -54,11 +55,13 @@ internal static class PolicyCommand
                     throw new WetwareOptionsException("--role needs --as, which names the client");
                 }
 
+                WarnIfUnmarked(policy);
                 result.Print(parsed, new { sections = policy.Count }, $"ok: {policy.Count} sections");
                 return ExitCode.Success;
             }
 
             var (peer, shown) = Find(key, parsed.GetValue(ns)!);
+            WarnIfUnmarked(policy);
             string[] all = [.. shown, .. parsed.GetValue(roles) ?? []];
             if (result.IsJson(parsed))
             {
@@ -92,6 +95,14 @@ internal static class PolicyCommand
             return ExitCode.Success;
         });
         return command;
+    }
+
+    private static void WarnIfUnmarked(ClusterPolicy policy)
+    {
+        if (!FileMarkers.AreIn(policy.Text))
+        {
+            Console.Error.WriteLine(Printable.Of($"ww: {policy.Source} cannot be checked for truncation; {FileMarkers.Advice}"));
+        }
     }
 
     private static Command Show()
@@ -153,7 +164,7 @@ internal static class PolicyCommand
     /// <summary>Returns a peer, and the roles in its certificate if a file was named.</summary>
     private static (PeerId Peer, IReadOnlyList<string> Roles) Find(string key, string ns)
     {
-        if (PeerId.TryParse(key, out var peer))
+        if (NamedPeer.IsIdAndNoFile(key, out var peer))
         {
             return (peer, []);
         }

@@ -32,7 +32,9 @@ internal sealed class ConfigurationFile
         var file = new ConfigurationFile(path, known);
         try
         {
-            var reader = TomlReader.Create(TextFile.Read(path, BytesMax));
+            var text = TextFile.Read(path, BytesMax);
+            FileMarkers.Require(text, path);
+            var reader = TomlReader.Create(text);
             while (reader.Read())
             {
                 if (reader.TokenType == TomlTokenType.PropertyName)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Wetware.Core;
 using Wetware.Core.Files;
 using Wetware.Core.Text;
 using Wetware.Crawler.Fetch;
@@ -35,7 +36,7 @@ internal sealed class FetchFlags
             .Where(flag => parsed.GetResult(flag.Option) is { Implicit: false })
             .Aggregate(FetchSettings.Default, (before, flag) => flag.Apply(before, parsed));
         return FetchRules.Reject(settings) is { } reason
-            ? throw new CommandException(reason)
+            ? throw new WetwareOptionsException(reason)
             : settings.AllowingLoopbackOf(urls.Concat(hosts.Select(host => "http://" + host)));
     }
 

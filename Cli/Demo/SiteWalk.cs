@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Crawler;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
@@ -17,7 +18,7 @@ internal static class SiteWalk
     {
         var seed = CanonicalUrl.TryParse(root.AbsoluteUri, out var url)
             ? url
-            : throw new CommandException($"{root} is not an http or https URL");
+            : throw new WetwareOptionsException($"{root} is not an http or https URL");
         using var fetcher = new HttpFetcher(new FetcherOptions { Settings = Settings });
         var known = new HashSet<string>(StringComparer.Ordinal) { seed.Text };
         var waiting = new Queue<CanonicalUrl>([seed]);

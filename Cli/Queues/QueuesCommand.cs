@@ -77,6 +77,16 @@ internal static class QueuesCommand
             Description = "Its placement group; 'any' lets the cluster choose. [default: 1, and 'any' for partitions]",
             HelpName = "number|any",
         };
+        command.Validators.Add(result =>
+        {
+            if (
+                result.GetResult(partitions) is { Implicit: false }
+                && result.GetValue(partitions) is (< 1 or > PartitionedQueue.PartitionsMax) and var count
+            )
+            {
+                result.AddError($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}, not '{count}'.");
+            }
+        });
         command.Add(partitions);
         command.Add(OldNames.Hide(group, "--group"));
         var result = new ResultLine(command);
@@ -86,11 +96,10 @@ internal static class QueuesCommand
             queues = (parsed.GetValue(group) ?? (parsed.GetValue(partitions) > 1 ? "any" : null)) is { } wanted
                 ? queues.Placed(Placement(wanted))
                 : queues;
-            var opened = parsed.GetValue(partitions) is > 0 and <= PartitionedQueue.PartitionsMax and var count
-                ? await RequestTimeout
-                    .WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
-                    .ConfigureAwait(false)
-                : throw new CommandException($"--partitions must be between 1 and {PartitionedQueue.PartitionsMax}");
+            var count = parsed.GetValue(partitions);
+            var opened = await RequestTimeout
+                .WithinAsync(timeout, limit => queues.OpenPartitionedAsync(name, count, settings.Read(parsed), limit), stop)
+                .ConfigureAwait(false);
             if (opened.Partitions[0].Options is { Dedupe: true } or { DeadLetters.Length: > 0 })
             {
                 await QueueUpdateCommand.WarnAsync(queues, name, timeout, stop).ConfigureAwait(false);

@@ -139,18 +139,12 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>Says where each folder ends, and what the recovery would lose. Changes nothing.</summary>
     public Assessment Assess()
     {
-        var missing = RestoredBlobs.CountMissing(_groups.First, new RestoredBlobs(_folder.FullPath, long.MaxValue).Holds);
-        var blobs = OfflineEffects.Loss(
-            "blobs",
-            $"{_folder.FullPath} lacks the content of {missing} pinned blobs",
-            "add them again afterwards"
-        );
         return new([
             .. RecoveryEffects.OfFolders(_survivors),
             .. RecoveryEffects.OfDamage(this),
             .. Access.SecurityGuard.WasClosed(_folder) ? [RecoveryEffects.OfAccess] : Array.Empty<Effect>(),
-            .. missing > 0 ? [blobs] : Array.Empty<Effect>(),
-            .. OfflineEffects.OfPrograms(_groups.First, Peer),
+            .. RecoveryEffects.OfBlobs(_groups.First, _survivors),
+            .. OfflineEffects.OfPrograms(_groups.First, _survivors),
         ]);
     }
 

@@ -400,6 +400,7 @@ public record RuntimeOptions
             nameof(Authority),
             nameof(Allow)
         );
+        Require(PolicyFile is not "", "PolicyFile must not be empty", nameof(PolicyFile));
         Require(
             PolicyFile is null || Authority is not null || Allow.Count > 0,
             "PolicyFile needs Authority or Allow: without them, every peer can be a node, which has all rights",

@@ -43,16 +43,28 @@ internal static class OfflineEffects
         new(EffectKind.DataLost, ConditionSeverity.Warning, subject, message) { Remedy = remedy };
 
     /// <param name="first">The state of group 1, which stores the detached programs.</param>
-    /// <param name="kept">The node that keeps its data folder; none if no node does.</param>
-    public static IEnumerable<Effect> OfPrograms(OfflineGroup first, PeerId kept)
+    /// <param name="folders">The data folders of a recovery, starting with the one that is kept; none for a restore.</param>
+    public static IEnumerable<Effect> OfPrograms(OfflineGroup first, IReadOnlyList<SurvivingFolder> folders)
     {
+        var kept = folders.Count > 0 ? folders[0].Peer : PeerId.None;
         var programs = first
             .List(Encoding.UTF8.GetBytes(ProgramKeys))
             .Select(static key => StoredProgram.Read(new KeyEntry("", key.Value, 0, null)));
-        foreach (var program in programs.Where(program => program.Node.IsNone || program.Node != kept))
+        foreach (var program in programs)
         {
+            foreach (var effect in folders.Skip(1).SelectMany(other => OfPrivateFolders(program, other, folders[0])))
+            {
+                yield return effect;
+            }
+
+            if (!kept.IsNone && program.Node == kept)
+            {
+                continue;
+            }
+
+            // If the program is bound to a node whose folder was read, nothing is left to guess.
             var subject = $"program {program.Name}";
-            if (program.Spec.FolderBytes > 0)
+            if (program.Spec.FolderBytes > 0 && !folders.Any(folder => folder.Peer == program.Node))
             {
                 var where = kept.IsNone ? "are not in a backup" : "on other nodes are not recovered";
                 yield return Loss(
@@ -71,5 +83,21 @@ internal static class OfflineEffects
                 };
             }
         }
+    }
+
+    /// <summary>Names the private folders with files that a program has in a data folder which the recovery only reads.</summary>
+    private static IEnumerable<Effect> OfPrivateFolders(StoredProgram program, SurvivingFolder other, SurvivingFolder kept)
+    {
+        var target = Path.Combine(kept.Path, ProgramStore.Service);
+        var own = new PrivateFolders(target, long.MaxValue);
+        var theirs = new PrivateFolders(Path.Combine(other.Path, ProgramStore.Service), long.MaxValue);
+        return from folder in theirs.List()
+            where folder.Program == program.Id && theirs.HasFiles(folder)
+            let twin = own.List().Find(one => one.Program == folder.Program && one.Index == folder.Index)
+            select Loss(
+                $"program {program.Name}",
+                $"the private folder {theirs.PathOf(folder)} of program '{program.Name}' is not recovered",
+                twin is null ? $"copy it into {target} before you start the node" : $"copy the files that you need into {own.PathOf(twin)}"
+            );
     }
 }

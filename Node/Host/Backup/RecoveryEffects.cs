@@ -1,4 +1,6 @@
+using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host.Control.Backup;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
@@ -61,6 +63,35 @@ internal static class RecoveryEffects
                 $"group {group} continues from {source.Path}, and loses what was written after entry {end.Index} ({Describe(end.Date)})"
             );
         }
+    }
+
+    /// <summary>Reports the pinned blobs that the first folder lacks, and which of the other folders have them.</summary>
+    public static IEnumerable<Effect> OfBlobs(OfflineGroup first, IReadOnlyList<SurvivingFolder> folders)
+    {
+        var kept = folders[0].Path;
+        List<RestoredBlobs> searched = [new(kept, long.MaxValue)];
+        var missing = CountMissing();
+        foreach (var other in folders.Skip(1).TakeWhile(_ => missing > 0))
+        {
+            searched.Add(new(other.Path, long.MaxValue));
+            var found = missing - CountMissing();
+            missing -= found;
+            if (found > 0)
+            {
+                yield return Loss(
+                    "blobs",
+                    $"{kept} lacks the content of {found} pinned blobs that {other.Path} has",
+                    $"copy the files of {Path.Combine(other.Path, ServiceNames.Blobs)} into {Path.Combine(kept, ServiceNames.Blobs)} before you start the node"
+                );
+            }
+        }
+
+        if (missing > 0)
+        {
+            yield return Loss("blobs", $"{kept} lacks the content of {missing} pinned blobs", "add them again afterwards");
+        }
+
+        int CountMissing() => RestoredBlobs.CountMissing(first, root => searched.Exists(blobs => blobs.Holds(root)));
     }
 
     /// <summary>What is damaged or missing in the chosen replicas.</summary>

@@ -162,7 +162,7 @@ public static class Restorer
                     "backup",
                     $"all that was written after the backup's last entry ({date}) is lost"
                 ),
-                .. OfflineEffects.OfPrograms(groups.First, PeerId.None),
+                .. OfflineEffects.OfPrograms(groups.First, []),
             ],
         };
     }

@@ -38,6 +38,9 @@ internal static partial class Log
     [LoggerMessage(6583, LogLevel.Warning, "{File} was not compared with the policy of a member: {Reason}")]
     public static partial void PolicyNotCompared(ILogger logger, string file, string reason);
 
+    [LoggerMessage(6584, LogLevel.Warning, "{File} cannot be checked for truncation, which can give all rights to a listed peer; {Advice}")]
+    public static partial void PolicyUnmarked(ILogger logger, string file, string advice);
+
     [LoggerMessage(95, LogLevel.Information, "the authority has another key: {Peer} can sign certificates too")]
     public static partial void Succeeded(ILogger logger, string peer);
 
@@ -51,7 +54,7 @@ internal static partial class Log
     public static partial void EndsSoon(ILogger logger, DateTimeOffset end);
 
     [LoggerMessage(
-        6580,
+        6585,
         LogLevel.Warning,
         "the new certificate is in use, but not saved in {File}; after a start, the node takes it from the cluster again: {Reason}"
     )]

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Platform.Settings;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;
 
@@ -29,6 +30,12 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
         {
             var message = $"this node keeps using {file}, like every node with --policy";
             effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Info, "policy", message));
+        }
+
+        if (after is not null && !FileMarkers.AreIn(text))
+        {
+            var message = "the new policy cannot be checked for truncation";
+            effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Info, "policy", message) { Remedy = FileMarkers.Advice });
         }
 
         try

@@ -74,6 +74,11 @@ internal sealed class PolicyReader
     {
         var policy = new PolicyReader(source, services, isStored);
         policy.Require(text.Length <= BytesMax, 1, $"the policy has {text.Length:N0} characters; the limit is {BytesMax:N0}");
+        if (!isStored)
+        {
+            FileMarkers.Require(text, source);
+        }
+
         try
         {
             var reader = TomlReader.Create(text);

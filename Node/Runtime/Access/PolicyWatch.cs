@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
+using Wetware.Host.Platform.Settings;
 using Wetware.Host.Platform.Storage;
 using Wetware.Protocol;
 
@@ -59,6 +60,11 @@ internal sealed class PolicyWatch
             if (!folder.WasUsed && string.Join(", ", trusted) is [_, ..] peers)
             {
                 Log.PeersUnrestricted(logger, _file, peers);
+            }
+
+            if (rules.Listed.Count > 0 && !FileMarkers.AreIn(policy.Text))
+            {
+                Log.PolicyUnmarked(logger, _file, FileMarkers.Advice);
             }
         }
         else if ((_saved = folder.LoadPolicy()) is { } saved)

@@ -134,7 +134,12 @@ internal static class ChangeDrills
         [
             new("pinned") { Node = $"{node}" },
             new("pool") { Count = 4 },
-            new("store") { Node = $"{node}", FolderBytes = 1 << 20 },
+            new("store")
+            {
+                Arguments = ["count"],
+                Node = $"{node}",
+                FolderBytes = 1 << 20,
+            },
         ];
         foreach (var spec in all)
         {

@@ -77,6 +77,8 @@ public class CommandLineTests
     [InlineData("queue", "pub", "q", "--priority", "high")]
     [InlineData("crawl", "cancel", "all")]
     [InlineData("start", "--meta", "region")]
+    [InlineData("queue", "create", "q", "--partitions", "0")]
+    [InlineData("queue", "create", "q", "--partitions", "many")]
     public async Task A_value_of_the_wrong_kind(params string[] command) => (await Ww.RunAsync(command)).Refused(2, $"'{command[^1]}'");
 
     [Fact]

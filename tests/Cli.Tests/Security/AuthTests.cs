@@ -2,6 +2,7 @@ using Wetware.Cli.Access;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Identity;
 
 namespace Wetware.Cli.Tests.Security;
 
@@ -179,6 +180,44 @@ public sealed class AuthTests : IDisposable
         (await Ww.RunAsync([.. again, new string('x', 2_000)])).Refused(2, "at most 16 roles and 1024 bytes");
         var shorter = await Ww.RunAsync([.. again, "shop", "--role", "admin", "--days", "1"]);
         Assert.Contains("ignore this one", shorter.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_mistyped_peer_id_is_a_usage_error_and_creates_no_key()
+    {
+        var (key, policy) = (_folder.File("authority.pem"), _folder.File("policy.toml"));
+        var typo = Assert.Single((await Ww.RunAsync("auth", "init", "--key", key)).Succeeded().OutputLines)[..^1];
+        foreach (var verb in (string[])["renew", "revoke", "issue"])
+        {
+            (await Ww.RunAsync("auth", verb, typo, "--key", key)).Refused(2, $"'{typo}' is", "a peer id");
+        }
+
+        await File.WriteAllTextAsync(policy, "[anyone]");
+        (await Ww.RunAsync("policy", "check", policy, "--as", typo)).Refused(2, "is not a peer id");
+    }
+
+    [Fact]
+    public async Task An_empty_path_of_a_policy_is_a_usage_error()
+    {
+        using var listed = PeerKey.Create();
+        (await Ww.RunAsync("start", "--data", _folder.File("a"), "--allow", $"{listed.Peer}", "--policy", "")).Refused(
+            2,
+            "must not be empty"
+        );
+    }
+
+    [Fact]
+    public async Task The_markers_of_a_policy_or_a_configuration_are_advised_and_checked()
+    {
+        var file = _folder.File("file.toml");
+        await File.WriteAllTextAsync(file, "[anyone]\n");
+        Assert.Contains("'# wetware-begin'", (await Ww.RunAsync("policy", "check", file)).Succeeded().Error, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(file, "# wetware-begin\n[anyone]\n# wetware-end\n");
+        Assert.Empty((await Ww.RunAsync("policy", "check", file)).Succeeded().Error);
+        await File.WriteAllTextAsync(file, "# wetware-begin\n[anyone]\n");
+        (await Ww.RunAsync("policy", "set", file, "--open")).Refused(2, "file.toml is cut off");
+        await File.WriteAllTextAsync(file, "# wetware-begin\nnamespace = 'lab'\n");
+        (await Ww.RunAsync("config", "check", "--config", file)).Refused(2, "file.toml is cut off");
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Core.Multiformats;
 using Wetware.Host.Backup;
 using Wetware.Host.Tests.Admission;
 using Wetware.Host.Tests.Hosting;
@@ -123,6 +124,88 @@ public sealed class AssessmentTests : IDisposable
         await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "the only copy of a private folder of program 'store'");
         await session.Members.Forced.RemoveAsync(old, s_patience);
         Assert.Single(await session.Members.ListAsync());
+    }
+
+    [Fact]
+    public async Task An_empty_private_folder_is_a_warning_and_needs_no_force()
+    {
+        await using var one = await _cluster.StartAsync("one");
+        await using var two = await _cluster.StartAsync("two", one);
+        await one.UntilVotersAsync(2);
+        var (session, old) = (one.Session, two.Groups[0].Node);
+        await session.Programs.StartAsync(new("store") { FolderBytes = 1 << 20, Node = $"{two.Peer}" }, Roms.Load("service"));
+        await session.Programs.WhenStartedAsync("store");
+
+        foreach (var assessing in new[] { session.DryRun.RemoveMemberAsync(old), session.DryRun.RevokeAsync(Revoke(two.Peer)) })
+        {
+            var effect = Assert.Single((await assessing).Effects, static effect => effect.Subject == "program store");
+            Assert.Equal(ConditionSeverity.Warning, effect.Severity);
+            Assert.Contains("has an empty private folder", effect.Message, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(["program store"], (await session.Members.DrainAsync(old, s_patience)).Effects.Select(Subject));
+        Assert.True((await session.Members.CanStopAsync(old)).CanStop);
+        await session.Members.RemoveAsync(old, s_patience);
+    }
+
+    [Fact]
+    public async Task A_recovery_names_the_folder_that_has_a_private_folder_or_a_blob_and_health_names_the_old_node()
+    {
+        Cid blob;
+        await using (var one = await _cluster.StartAsync("one"))
+        {
+            await using var two = await _cluster.StartAsync("two", one);
+            await one.UntilVotersAsync(2);
+            var (session, other) = (one.Session, two.Groups[0].Node);
+            await session.Programs.StartAsync(
+                new("store")
+                {
+                    Arguments = ["count"],
+                    FolderBytes = 1 << 20,
+                    Node = $"{two.Peer}",
+                },
+                Roms.Load("service")
+            );
+            await Eventually.TrueAsync(async () => (await session.DryRun.RemoveProgramAsync("store")).IsDangerous);
+            byte content = 0;
+            do
+            {
+                blob = await two.Session.Blobs.PutAsync(new MemoryStream([content++]));
+                await two.Session.Blobs.PinAsync(blob, 1);
+            } while (Critical(await session.DryRun.RemoveMemberAsync(other)).Count < 2);
+        }
+
+        var (kept, lost) = (Path.Combine(_cluster.Folder, "one"), Path.Combine(_cluster.Folder, "two"));
+        using (var recovery = ClusterRecovery.Open(kept, null, "ww"))
+        {
+            recovery.Include(lost);
+            var losses = recovery.Assess().Effects.Where(static effect => effect.Kind == EffectKind.DataLost).ToList();
+            var folder = Assert.Single(losses, static effect => effect.Subject == "program store");
+            var path = Assert.Single(Directory.GetDirectories(Path.Combine(lost, "programs")));
+            Assert.Equal($"the private folder {path} of program 'store' is not recovered", folder.Message);
+            Assert.Contains(Path.Combine(kept, "programs"), folder.Remedy, StringComparison.Ordinal);
+
+            var blobs = Assert.Single(losses, static effect => effect.Subject == "blobs");
+            Assert.EndsWith($"pinned blobs that {lost} has", blobs.Message, StringComparison.Ordinal);
+            foreach (var file in Directory.GetFiles(Path.Combine(lost, "blobs")))
+            {
+                File.Copy(file, Path.Combine(kept, "blobs", Path.GetFileName(file)), overwrite: true);
+            }
+
+            Assert.DoesNotContain("blobs", recovery.Assess().Effects.Select(Subject));
+            recovery.Run();
+        }
+
+        await using var recovered = await _cluster.StartAsync("one");
+        await recovered.Session.Blobs.GetAsync(blob, Stream.Null);
+        await recovered.Session.Programs.StartAsync(new("each"), Roms.Load("service"));
+
+        // The operator starts the old folder by mistake.
+        await using var old = await _cluster.StartAsync("two", recovered);
+        await Task.Delay(TimeSpan.FromSeconds(60));
+        var blocked = Assert.Single(recovered.Conditions, static condition => condition.Kind == ConditionKind.ProgramBlocked);
+        Assert.Contains("'store' does not run: its node has the data of another cluster", blocked.Message, StringComparison.Ordinal);
+        Assert.Single((await recovered.Session.Programs.GetAsync("each")).Instances);
     }
 
     [Fact]

@@ -32,21 +32,16 @@ internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
     {
         var last = survey.SlotsOf(program).Select(slot => survey.ReportOf(slot).State?.Node ?? PeerId.None);
         var peers = program.Spec.FolderBytes > 0 ? node.Hosts.List().Union(last) : last.Distinct();
-        var found = await Task.WhenAll(peers.Where(static peer => !peer.IsNone).Select(peer => FindAsync([program], survey, peer, stop)))
-            .ConfigureAwait(false);
-        return [.. found.SelectMany(static some => some)];
+        var found = await Task.WhenAll(peers.Where(static peer => !peer.IsNone).Select(FindOnAsync)).ConfigureAwait(false);
+        return [.. found.SelectMany(static some => some).Where(folder => folder.Program == program.Id)];
+
+        async Task<List<Found>> FindOnAsync(PeerId peer) =>
+            await AskAsync(peer, stop).ConfigureAwait(false) ?? Guess([program], survey, peer);
     }
 
-    /// <summary>
-    /// The private folders of some programs on one node. If the node does not answer, returns those that it probably has.
-    /// </summary>
-    public async Task<List<Found>> FindAsync(List<StoredProgram> programs, ProgramSurvey survey, PeerId peer, CancellationToken stop)
+    /// <summary>The private folders of some programs that a node probably has, for a node that does not answer.</summary>
+    public List<Found> Guess(List<StoredProgram> programs, ProgramSurvey survey, PeerId peer)
     {
-        if (await AskAsync(peer, stop).ConfigureAwait(false) is { } all)
-        {
-            return all.FindAll(folder => programs.Exists(program => program.Id == folder.Program));
-        }
-
         // The labels of a node that is down are unknown. So any program that runs on all nodes of a query may have a folder there.
         var isDown = !node.RoutingTable.TryGet(peer, out _);
         return

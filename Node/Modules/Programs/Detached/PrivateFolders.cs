@@ -80,8 +80,7 @@ internal sealed class PrivateFolders(string root, long bytesMax)
             ? new(program, (int)index, (uint)account, (long)bytes)
             : null;
 
-    private string PathOf(Entry folder) =>
-        Path.Combine(root, $"{folder.Program:x16}-{folder.Index:x}-{folder.Account:x8}-{folder.Bytes:x}");
+    public string PathOf(Entry folder) => Path.Combine(root, $"{folder.Program:x16}-{folder.Index:x}-{folder.Account:x8}-{folder.Bytes:x}");
 
     public sealed record Entry(ulong Program, int Index, uint Account, long Bytes);
 }

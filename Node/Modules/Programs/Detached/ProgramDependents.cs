@@ -26,18 +26,24 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
         }
 
         var survey = await store.SurveyAsync(node.RoutingTable).WaitAsync(stop).ConfigureAwait(false);
-        var found = await folders.FindAsync(programs, survey, loss.Peer, stop).ConfigureAwait(false);
+        var answer = await folders.AskAsync(loss.Peer, stop).ConfigureAwait(false);
+        var found = answer ?? folders.Guess(programs, survey, loss.Peer);
         var targets = loss.Kind == LossKind.Drain ? await FindTargetsAsync(loss.Peer, survey, stop).ConfigureAwait(false) : null;
         var effects = new List<Effect>();
         foreach (var program in programs)
         {
             var runsThere = RunsOn(loss.Peer, program, survey);
             var own = found.FindAll(folder => folder.Program == program.Id);
-            if ((runsThere && program.Spec.FolderBytes > 0) || own.Exists(static folder => folder.HasFiles != false))
+            var usesFolder = runsThere && program.Spec.FolderBytes > 0;
+            if ((usesFolder && answer is null) || own.Exists(static folder => folder.HasFiles != false))
             {
                 effects.Add(
                     OfFolder(program, loss, runsThere, isLeftOver: own.Exists(static folder => folder.HasFiles == true) && !runsThere)
                 );
+            }
+            else if (usesFolder && !(loss.Kind == LossKind.Drain && program is { Spec.Count: 0, Node.IsNone: true }))
+            {
+                effects.Add(OfEmptyFolder(program, loss));
             }
 
             // A program with an instance on each node has nothing to move.
@@ -115,6 +121,25 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
         };
     }
 
+    /// <summary>An empty folder holds nothing to lose, but its program may write to it at any moment.</summary>
+    private static Effect OfEmptyFolder(StoredProgram program, NodeLoss loss)
+    {
+        var subject = $"program {program.Name}";
+        var fact = $"program '{program.Name}' has an empty private folder on member {loss.Name}";
+        var remedy = program is { Spec.Count: 0, Node.IsNone: true }
+            ? ""
+            : $"give it another node with 'ww program update {program.Name} --at NODE'";
+        return loss.Kind switch
+        {
+            LossKind.Stop => new(EffectKind.ProgramStopped, ConditionSeverity.Info, subject, $"{fact}, and stops there"),
+            LossKind.Drain => new(EffectKind.NotMoved, ConditionSeverity.Warning, subject, $"{fact}, and stays there") { Remedy = remedy },
+            _ => new(EffectKind.ProgramStopped, ConditionSeverity.Warning, subject, $"{fact}, and loses what it writes there from now on")
+            {
+                Remedy = remedy,
+            },
+        };
+    }
+
     private static Effect OfInstance(StoredProgram program, NodeLoss loss, bool canMove)
     {
         var subject = $"program {program.Name}";
@@ -162,10 +187,10 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
         };
     }
 
-    /// <summary>The other nodes that run programs, and are not leaving.</summary>
+    /// <summary>The other nodes of this cluster that run programs, and are not leaving.</summary>
     private async Task<List<PeerId>> FindTargetsAsync(PeerId drained, ProgramSurvey survey, CancellationToken stop)
     {
-        var others = node.Hosts.List().Where(other => other != drained && !survey.IsLeaving(other)).ToList();
+        var others = node.Hosts.List().Where(other => other != drained && !survey.IsLeaving(other) && !survey.IsForeign(other)).ToList();
         var answers = await Task.WhenAll(others.Select(other => folders.AskAsync(other, stop))).ConfigureAwait(false);
         return [.. others.Where((_, i) => answers[i] is not null)];
     }

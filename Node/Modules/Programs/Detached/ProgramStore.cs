@@ -36,6 +36,7 @@ internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean, IHosts hos
         var states = await keys.ListAsync(Slot.States).ConfigureAwait(false);
         var locks = await keys.ListAsync(Slot.Locks).ConfigureAwait(false);
         return new(
+            hosts.Self,
             nodes,
             lean.Among(nodes),
             hosts.ListLeaving(),

@@ -8,6 +8,7 @@ namespace Wetware.Host.Services.Detached;
 /// A snapshot for detached programs: the nodes, the reported states of instances, and the holders of their locks at one moment. Immutable.
 /// </summary>
 internal sealed class ProgramSurvey(
+    PeerId self,
     RoutingSnapshot nodes,
     HashSet<PeerId> lean,
     IReadOnlySet<string> leaving,
@@ -23,6 +24,15 @@ internal sealed class ProgramSurvey(
     public bool IsLeaving(PeerId node) => leaving.Count > 0 && leaving.Contains(NodeName.Of(node));
 
     /// <summary>
+    /// Whether a node has the data of another cluster, such as the one that a recovery has replaced. It gossips, but starts no program.
+    /// </summary>
+    public bool IsForeign(PeerId node) =>
+        node != self
+        && nodes.TryGet(self, out var own)
+        && nodes.TryGet(node, out var other)
+        && (own.Profile.Lineage ?? Lineage.None).To(other.Profile.Lineage ?? Lineage.None) != Kinship.Same;
+
+    /// <summary>
     /// The known nodes on which a program may run. For a program with a fixed count of instances, drained and removed nodes are left out,
     /// unless there is no other node or the program has private folders.
     /// </summary>
@@ -31,7 +41,7 @@ internal sealed class ProgramSurvey(
         var found = new List<PeerId>();
         foreach (ref readonly var record in nodes.Select(program.Query))
         {
-            if ((program.Node.IsNone || program.Node == record.Peer) && !lean.Contains(record.Peer))
+            if ((program.Node.IsNone || program.Node == record.Peer) && !lean.Contains(record.Peer) && !IsForeign(record.Peer))
             {
                 found.Add(record.Peer);
             }
@@ -92,6 +102,7 @@ internal sealed class ProgramSurvey(
     private string WhyNoNode(StoredProgram program) =>
         program.Node.IsNone ? "its query selects no peer that runs programs"
         : lean.Contains(program.Node) ? "its node lacks the programs module; see 'ww program update --at'"
+        : IsForeign(program.Node) ? "its node has the data of another cluster, as from before a recovery; see 'ww program update --at'"
         : "its node is down; if that is for good, see 'ww program update --at'";
 
     private bool IsCurrent(Slot slot, ProgramInstance state) =>
