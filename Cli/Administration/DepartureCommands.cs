@@ -72,9 +72,11 @@ internal static class DepartureCommands
         {
             var session = client.Session;
             var found = MemberDisplay.Find(await session.Members.ListAsync(stop), parsed.GetValue(member)!);
-            if (await change.ShowAsync(parsed, session.DryRun.RemoveMemberAsync(found.Node, stop)))
+            var assessing = session.DryRun.RemoveMemberAsync(found.Node, stop);
+            if (await change.ShowAsync(parsed, assessing))
             {
                 await change.MembersOf(parsed, session).RemoveAsync(found.Node, timeout, stop);
+                await change.ShowLeftOutAsync(parsed, assessing);
                 result.Print(parsed, MemberText.Ids(found));
             }
         });

@@ -57,6 +57,18 @@ internal sealed class ChangeOptions
         return (assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed)) || Show(parsed, assessment);
     }
 
+    /// <summary>
+    /// Shows the warnings that <see cref="ShowAsync"/> has left out because it expected a refusal, after the change has succeeded anyway.
+    /// A removal does so if it waits until a new voter is ready.
+    /// </summary>
+    public async Task ShowLeftOutAsync(ParseResult parsed, Task<Assessment> assessing)
+    {
+        if (assessing.IsCompletedSuccessfully && await assessing is { IsDangerous: true } assessment && !IsConfirmed(parsed))
+        {
+            Show(parsed, new(assessment.Effects.Where(static effect => effect.Severity < ConditionSeverity.Critical)));
+        }
+    }
+
     /// <summary>Shows the effects of a deletion only in a dry run, so that a real deletion needs no right to read.</summary>
     /// <returns>Whether to send the change.</returns>
     public async Task<bool> ShowIfDryAsync(
