@@ -3,7 +3,6 @@ using System.CommandLine.Parsing;
 using System.Text.Json;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Http;
-using Wetware.Host.Access;
 using Wetware.Host.Platform.Storage;
 
 namespace Wetware.Cli.Start;
@@ -62,7 +61,7 @@ internal static class ConfigCommand
         {
             var options = node.Read(parsed);
             options.Validate();
-            Exposure.Check(options);
+            StartCommand.CheckAccess(options);
             http.Read(parsed, options);
             _ = DataFolder.FindAbsent(Path.GetFullPath(options.DataFolder));
             print(node, http, parsed);

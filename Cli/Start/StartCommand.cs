@@ -2,6 +2,7 @@ using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Http;
+using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Access;
 using Wetware.Raft.Log;
@@ -45,6 +46,22 @@ internal static class StartCommand
     public static Option<LogLevel> LogOption() =>
         new("--log") { Description = "Lowest severity that is logged to standard error.", DefaultValueFactory = _ => LogLevel.Information };
 
+    /// <summary>Refuses options with which a node would give more rights than its operator is likely to mean.</summary>
+    /// <exception cref="WetwareOptionsException">Other hosts could connect unchecked, or the variable of the policy is empty.</exception>
+    public static void CheckAccess(WetwareOptions options)
+    {
+        Exposure.Check(options);
+
+        // Any other empty variable counts as unset. This one would give every admitted peer all rights.
+        if (
+            options is { PolicyFile: null } and ({ Authority: not null } or { Allow.Count: > 0 })
+            && Environment.GetEnvironmentVariable("WW_POLICY_FILE") is ""
+        )
+        {
+            throw new WetwareOptionsException("WW_POLICY_FILE is empty; name the policy file, or unset the variable to run without one");
+        }
+    }
+
     private static async Task<int> RunAsync(
         WetwareOptions options,
         HttpSettings? web,
@@ -53,7 +70,7 @@ internal static class StartCommand
         CancellationToken cancellationToken
     )
     {
-        Exposure.Check(options);
+        CheckAccess(options);
         _ = Task.Run(GuestThread.GrowFutexTable, CancellationToken.None);
         options = options with { HasHttpLogin = web?.NeedsLogin };
         using var logging = new Logging(level, json);

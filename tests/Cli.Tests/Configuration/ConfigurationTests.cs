@@ -66,6 +66,16 @@ public sealed class ConfigurationTests : IDisposable
         (await Ww.RunAsync([("WW_JOIN", "90000")], "ls")).Refused(2, "WW_JOIN: --join: address '90000'");
 
     [Fact]
+    public async Task An_empty_variable_of_the_policy_is_refused_where_a_policy_could_apply()
+    {
+        const string Peer = "QmYyQSo1c1Ym7orWxLYvCrM2EmxFTANf8wXmmE7DWjhx5N";
+        (string, string)[] empty = [("WW_POLICY_FILE", "")];
+        (await Ww.RunAsync(empty, "config", "check")).Succeeded();
+        (await Ww.RunAsync(empty, "config", "check", "--allow", Peer)).Refused(2, "WW_POLICY_FILE is empty");
+        (await Ww.RunAsync(empty, "start", "--data", _folder.File("a"), "--authority", Peer)).Refused(2, "WW_POLICY_FILE is empty");
+    }
+
+    [Fact]
     public async Task A_variable_and_a_file_as_Windows_saves_it_are_read_as_they_are_meant()
     {
         File.WriteAllText(
