@@ -1,6 +1,6 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Numerics;
+using Wetware.Core.Threading;
 
 namespace Wetware.Core;
 
@@ -20,7 +20,7 @@ internal static class ByteArrays
     /// <summary>The number of array sizes between two powers of two. So an array is at most a quarter larger than requested.</summary>
     private const int StepsPerDoubling = 4;
 
-    private static readonly ConcurrentDictionary<int, ConcurrentQueue<byte[]>> s_kept = [];
+    private static readonly ArrayShelf?[] s_kept = new ArrayShelf?[ClassOf(Array.MaxLength) + 1];
     private static long s_keptBytes;
 
     /// <summary>The bytes of the large arrays that are kept now.</summary>
@@ -38,13 +38,14 @@ internal static class ByteArrays
         }
 
         var size = SizeFor(length);
-        if (!s_kept.TryGetValue(size, out var arrays) || !arrays.TryDequeue(out var array))
+        byte[]? array = null;
+        if (ShelfOf(size).Take(new(ref array)) == 0)
         {
             return GC.AllocateUninitializedArray<byte>(size);
         }
 
         Interlocked.Add(ref s_keptBytes, -size);
-        return array;
+        return array!;
     }
 
     /// <summary>Takes back an array from <see cref="Rent"/>. There must be no other reference to it.</summary>
@@ -60,7 +61,7 @@ internal static class ByteArrays
         var kept = Interlocked.Add(ref s_keptBytes, array.Length);
         if (kept <= TightBytesMax || (!HeapRoom.Process.IsTight && kept <= KeptBytesMax))
         {
-            s_kept.GetOrAdd(array.Length, static _ => new()).Enqueue(array);
+            ShelfOf(array.Length).Put(array);
         }
         else
         {
@@ -72,13 +73,19 @@ internal static class ByteArrays
     public static void Clear()
     {
         SmallArrays.Clear();
-        foreach (var arrays in s_kept.Values)
+        foreach (var shelf in s_kept)
         {
-            while (arrays.TryDequeue(out var array))
-            {
-                Interlocked.Add(ref s_keptBytes, -array.Length);
-            }
+            Interlocked.Add(ref s_keptBytes, -(shelf?.Clear() ?? 0));
         }
+    }
+
+    private static ArrayShelf ShelfOf(int size) => LazyInitializer.EnsureInitialized(ref s_kept[ClassOf(size)], static () => new());
+
+    /// <summary>Numbers the sizes that <see cref="SizeFor"/> returns: 20 KiB is 56, 24 KiB is 57, and 40 KiB is 60.</summary>
+    private static int ClassOf(int size)
+    {
+        var doublings = BitOperations.Log2((uint)size - 1);
+        return (doublings * StepsPerDoubling) + ((size - 1 - (1 << doublings)) / ((1 << doublings) / StepsPerDoubling));
     }
 
     private static int SizeFor(int length)

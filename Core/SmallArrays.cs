@@ -1,11 +1,11 @@
-using System.Collections.Concurrent;
 using System.Numerics;
+using Wetware.Core.Threading;
 
 namespace Wetware.Core;
 
 /// <summary>
-/// The pool of small arrays. Their sizes are powers of two, and each size has its own limit. Each thread keeps one
-/// array of each size, which needs no synchronization. Safe for concurrent use.
+/// The pool of small arrays. Their sizes are powers of two, and each size has its own limit. Each thread keeps a few
+/// arrays of each size, which need no lock, and exchanges half of them at a time with the shared ones. Safe for concurrent use.
 /// </summary>
 internal static class SmallArrays
 {
@@ -24,10 +24,14 @@ internal static class SmallArrays
     private const int KeptBytesMax = 8 << 20;
     private const int TightBytesMax = 512 << 10;
 
-    private static readonly Shelf[] s_shelves = [.. Enumerable.Range(0, Sizes).Select(static size => new Shelf(BytesMin << size))];
+    /// <summary>The most arrays of one size that a thread keeps, and the most bytes that they take unless there is only one.</summary>
+    private const int OwnMax = 16;
+    private const int OwnBytesMax = 8 << 10;
+
+    private static readonly ArrayShelf[] s_shelves = [.. Enumerable.Range(0, Sizes).Select(static _ => new ArrayShelf())];
 
     [ThreadStatic]
-    private static byte[]?[]? t_own;
+    private static Own[]? t_own;
 
     /// <summary>Returns an array of undefined content with at least <c>length</c> bytes.</summary>
     public static byte[] Rent(int length)
@@ -38,13 +42,15 @@ internal static class SmallArrays
         }
 
         var size = SizeOf(length);
-        if (t_own is { } own && own[size] is { } array)
+        ref var own = ref OwnOf(size);
+        if (own.Count == 0 && (s_shelves[size].Count == 0 || (own.Count = s_shelves[size].Take(own.Arrays.AsSpan(0, own.Half))) == 0))
         {
-            own[size] = null;
-            return array;
+            return GC.AllocateUninitializedArray<byte>(BytesMin << size);
         }
 
-        return s_shelves[size].TryTake() ?? GC.AllocateUninitializedArray<byte>(BytesMin << size);
+        var array = own.Arrays[--own.Count]!;
+        own.Arrays[own.Count] = null;
+        return array;
     }
 
     /// <summary>Takes back an array from <see cref="Rent"/>.</summary>
@@ -55,14 +61,16 @@ internal static class SmallArrays
             return;
         }
 
-        var (size, own) = (SizeOf(array.Length), t_own ??= new byte[Sizes][]);
-        Invariant.Check(array.Length == BytesMin << size && own[size] != array);
-        if (own[size] is { } older)
+        var size = SizeOf(array.Length);
+        ref var own = ref OwnOf(size);
+        Invariant.Check(array.Length == BytesMin << size && (own.Count == 0 || own.Arrays[own.Count - 1] != array));
+        if (own.Count == own.Arrays.Length)
         {
-            s_shelves[size].Put(older);
+            own.Count -= own.Half;
+            Share(size, own.Arrays.AsSpan(own.Count));
         }
 
-        own[size] = array;
+        own.Arrays[own.Count++] = array;
     }
 
     /// <summary>Releases the shared arrays to the garbage collector. Each thread keeps its own.</summary>
@@ -70,42 +78,38 @@ internal static class SmallArrays
     {
         foreach (var shelf in s_shelves)
         {
-            while (shelf.TryTake() is not null)
-            {
-                // The array is dropped, and so becomes garbage.
-            }
+            _ = shelf.Clear();
         }
     }
 
     private static int SizeOf(int length) => BitOperations.Log2((uint)(length - 1) | (BytesMin - 1)) + 1 - BitOperations.Log2(BytesMin);
 
-    /// <summary>The shared arrays of one size.</summary>
-    private sealed class Shelf(int bytes)
+    private static ref Own OwnOf(int size)
     {
-        private readonly ConcurrentQueue<byte[]> _arrays = [];
-        private int _count;
+        ref var own = ref (t_own ??= new Own[Sizes])[size];
+        own.Arrays ??= new byte[Math.Clamp(OwnBytesMax / (BytesMin << size), 1, OwnMax)][];
+        return ref own;
+    }
 
-        public byte[]? TryTake()
+    /// <summary>Moves arrays to their shelf, or leaves them to the garbage collector if that is full.</summary>
+    private static void Share(int size, Span<byte[]?> arrays)
+    {
+        var count = s_shelves[size].Count + arrays.Length;
+        var bytes = count * (BytesMin << size);
+        if (count <= CountMax && (bytes <= TightBytesMax || (!HeapRoom.Process.IsTight && bytes <= KeptBytesMax)))
         {
-            if (_arrays.TryDequeue(out var array))
-            {
-                Interlocked.Decrement(ref _count);
-            }
-
-            return array;
+            s_shelves[size].Put(arrays);
         }
 
-        public void Put(byte[] array)
-        {
-            var count = Interlocked.Increment(ref _count);
-            if (count <= CountMax && (count * bytes <= TightBytesMax || (!HeapRoom.Process.IsTight && count * bytes <= KeptBytesMax)))
-            {
-                _arrays.Enqueue(array);
-            }
-            else
-            {
-                Interlocked.Decrement(ref _count);
-            }
-        }
+        arrays.Clear();
+    }
+
+    /// <summary>The arrays of one size that one thread keeps.</summary>
+    private struct Own
+    {
+        public byte[]?[] Arrays;
+        public int Count;
+
+        public readonly int Half => (Arrays.Length + 1) / 2;
     }
 }

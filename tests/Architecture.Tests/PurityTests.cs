@@ -16,8 +16,8 @@ public class PurityTests
             .Select(line => Prefix(line[..line.IndexOf(';', StringComparison.Ordinal)])),
     ];
 
-    /// <summary>The pool of messages. Its lock protects a list of spare objects and does not change any result.</summary>
-    private const string Exempt = "Wetware.Core.Threading.ObjectPool`1";
+    /// <summary>The pools of objects and arrays. Their locks protect lists of spares, and do not change any result.</summary>
+    private static readonly string[] s_exempt = ["Wetware.Core.Threading.ObjectPool`1", "Wetware.Core.Threading.ArrayShelf"];
 
     /// <summary>Each pure namespace, with the inner namespaces that may do I/O.</summary>
     public static TheoryData<string, string[]> Pure() =>
@@ -80,7 +80,7 @@ public class PurityTests
         };
 
     private static bool IsEdge(MethodBase method, string[] edges) =>
-        method.DeclaringType!.FullName == Exempt || edges.Any(edge => Lies(method, edge));
+        s_exempt.Contains(method.DeclaringType!.FullName) || edges.Any(edge => Lies(method, edge));
 
     private static bool Lies(MethodBase method, string area) =>
         (method.DeclaringType!.Namespace + ".").StartsWith(area + ".", StringComparison.Ordinal);
