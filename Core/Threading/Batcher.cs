@@ -21,17 +21,22 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     protected void Add(T request)
     {
         var bytes = SizeOf(request);
+        List<T>? batch;
         lock (_gate)
         {
             _waiting.Enqueue((request, bytes));
             WaitingBytes += bytes;
+            batch = TryForm(hasCompleted: false);
         }
 
-        _ = DispatchAsync(hasCompleted: false);
+        Dispatch(batch);
     }
 
     /// <summary>Reports the end of a batch, and starts the next one. Must be called once for each batch.</summary>
-    protected void Complete() => _ = DispatchAsync(hasCompleted: true);
+    protected void Complete() => Dispatch(Take(hasCompleted: true, hasStarted: false));
+
+    /// <summary>Starts a batch if <see cref="TryAdmit"/> allows it. Call it when something that held the requests back has ended.</summary>
+    protected void Reconsider() => Dispatch(Take(hasCompleted: false, hasStarted: false));
 
     /// <summary>Returns a batch's list to the pool. Call it when the list is no longer used.</summary>
     protected static void Recycle(List<T> batch)
@@ -58,9 +63,17 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// </summary>
     protected abstract ValueTask StartAsync(List<T> batch);
 
-    private async Task DispatchAsync(bool hasCompleted)
+    private void Dispatch(List<T>? batch)
     {
-        for (var batch = Take(hasCompleted, hasStarted: false); batch is not null; batch = Take(hasCompleted: false, hasStarted: true))
+        if (batch is not null)
+        {
+            _ = DispatchAsync(batch);
+        }
+    }
+
+    private async Task DispatchAsync(List<T> first)
+    {
+        for (var batch = first; batch is not null; batch = Take(hasCompleted: false, hasStarted: true))
         {
             await StartAsync(batch).ConfigureAwait(false);
         }
@@ -73,23 +86,29 @@ internal abstract class Batcher<T>(bool isOrdered = false)
             _inFlight -= hasCompleted ? 1 : 0;
             _isStarting &= !hasStarted;
             Invariant.Check(_inFlight >= 0);
-            if (_waiting.Count == 0 || _isStarting || !TryAdmit(_inFlight, hasCompleted))
-            {
-                return null;
-            }
-
-            _inFlight++;
-            _isStarting = isOrdered;
-            var batch = Pool<List<T>>.Rent();
-            var bytes = 0L;
-            while (_waiting.TryPeek(out var next) && (batch.Count == 0 || Fits(batch, next.Request, bytes + next.Bytes)))
-            {
-                batch.Add(_waiting.Dequeue().Request);
-                bytes += next.Bytes;
-            }
-
-            WaitingBytes -= bytes;
-            return batch;
+            return TryForm(hasCompleted);
         }
+    }
+
+    /// <summary>Takes the requests of the next batch; null if none may start. Runs under the lock.</summary>
+    private List<T>? TryForm(bool hasCompleted)
+    {
+        if (_waiting.Count == 0 || _isStarting || !TryAdmit(_inFlight, hasCompleted))
+        {
+            return null;
+        }
+
+        _inFlight++;
+        _isStarting = isOrdered;
+        var batch = Pool<List<T>>.Rent();
+        var bytes = 0L;
+        while (_waiting.TryPeek(out var next) && (batch.Count == 0 || Fits(batch, next.Request, bytes + next.Bytes)))
+        {
+            batch.Add(_waiting.Dequeue().Request);
+            bytes += next.Bytes;
+        }
+
+        WaitingBytes -= bytes;
+        return batch;
     }
 }

@@ -127,7 +127,8 @@ public sealed class CommandBatcherTests : IAsyncLifetime
     [InlineData(1, 1, 1, false)]
     [InlineData(10, 1, 1, true)]
     [InlineData(1, 10, 1, true)]
-    [InlineData(1, 1, 512, true)]
+    [InlineData(1, 1, 127, false)]
+    [InlineData(1, 1, 128, true)]
     public async Task Few_commands_wait_for_a_joined_batch_unless_answers_take_long(int answerMs, int laterMs, int more, bool isSent)
     {
         var clock = new FakeTimeProvider();
@@ -144,6 +145,26 @@ public sealed class CommandBatcherTests : IAsyncLifetime
         clock.Advance(TimeSpan.FromMilliseconds(laterMs));
         Join(more);
         Assert.Equal(isSent ? 4 : 3, batcher.Answers.Count);
+
+        Task[] Join(int count) =>
+            [.. Enumerable.Range(0, count).Select(_ => batcher.JoinAsync(PooledCommand.Of(Publish(0)), default).AsTask())];
+    }
+
+    [Fact]
+    public async Task Many_waiting_commands_leave_before_the_callers_of_an_answered_batch_resume()
+    {
+        var batcher = new HeldBatcher { Time = new FakeTimeProvider() };
+        var alone = Join(2);
+        var joined = Join(2);
+        batcher.Answers[0].SetResult();
+        await alone[0];
+        _ = Join(128);
+        Assert.Equal(3, batcher.Answers.Count);
+
+        var sentAtResume = joined[0]
+            .ContinueWith(_ => batcher.Answers.Count, Stop, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        batcher.Answers[2].SetResult();
+        Assert.Equal(4, await sentAtResume);
 
         Task[] Join(int count) =>
             [.. Enumerable.Range(0, count).Select(_ => batcher.JoinAsync(PooledCommand.Of(Publish(0)), default).AsTask())];

@@ -19,18 +19,16 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// <summary>The most batches in flight. With only one, the leader would be idle while its answer travels to the client.</summary>
     public const int InFlightMax = 2;
 
-    /// <summary>
-    /// With this many waiting commands, or this many bytes, a second batch is worth its overhead even if the cluster answers quickly.
-    /// </summary>
-    private const int GatheredMax = 512;
-    private const int GatheredBytesMax = 64 << 10;
+    /// <summary>The number of waiting commands, or their bytes, from which <see cref="HasGathered"/> holds.</summary>
+    private const int GatheredMax = 128;
+    private const int GatheredBytesMax = 256 << 10;
 
     /// <summary>If a batch takes longer, the cluster is far away or slow, and the next one does not wait for it.</summary>
     private static readonly TimeSpan s_nearMax = TimeSpan.FromMilliseconds(10);
 
     private readonly WorkQueue _continuations = new();
 
-    // Batches whose callers are being resumed. Most of these send their next command at once, so the next batch waits for them.
+    // Batches whose callers are being resumed. Most of these send their next command at once, so a small batch waits for them.
     private int _resuming;
 
     // The thread that is starting a batch. It must not run the code of callers, because no other batch can start meanwhile.
@@ -54,11 +52,14 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// Whether to start a batch while another is in flight. If the cluster answers quickly, two small batches cost twice as much as one and
     /// end no sooner, so the commands wait.
     /// </summary>
-    private bool IsWorthAnotherBatch =>
-        !(_isJoined && _isNear)
-        || Waiting >= GatheredMax
-        || WaitingBytes >= GatheredBytesMax
-        || Time.GetElapsedTime(_startedAt) >= s_nearMax;
+    private bool IsWorthAnotherBatch => !(_isJoined && _isNear) || HasGathered || Time.GetElapsedTime(_startedAt) >= s_nearMax;
+
+    /// <summary>Whether so much waits that the work for its commands outweighs the fixed cost of a batch.</summary>
+    /// <remarks>
+    /// Take 256 callers in a loop. If all shared one batch, the cluster would be idle while they resume, and they would be idle while it
+    /// replicates. So the first 128 leave as soon as they are back, and from then on the two halves take turns.
+    /// </remarks>
+    private bool HasGathered => Waiting >= GatheredMax || WaitingBytes >= GatheredBytesMax;
 
     /// <summary>Sends a command, alone or together with others. After a cancellation, it may still be in use.</summary>
     public virtual ValueTask<TStatus> JoinAsync(TCommand command, CancellationToken cancellationToken)
@@ -73,13 +74,13 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     void IWorkItem.Run()
     {
         Invariant.Check(Interlocked.Decrement(ref _resuming) >= 0);
-        Release();
+        Reconsider();
     }
 
     protected override bool TryAdmit(int inFlight, bool hasCompleted)
     {
         var isAdmitted =
-            Volatile.Read(ref _resuming) == 0
+            (Volatile.Read(ref _resuming) == 0 || HasGathered)
             && (inFlight == 0 || (Volatile.Read(ref allInFlight.Value) < InFlightMax && IsWorthAnotherBatch && !CouldOvertake));
         _startedAt = isAdmitted ? Time.GetTimestamp() : _startedAt;
         return isAdmitted;
@@ -155,6 +156,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
         _continuations.Add(this);
         Recycle(batch);
+        Release();
         if (canRunCallers)
         {
             _continuations.Run();

@@ -9,7 +9,7 @@ namespace Wetware.Host.Consensus.Proposals;
 internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve, EntryMemory memory)
 {
     /// <summary>Commands of this many bytes are proposed without waiting for more, because writing them takes longer than a sync.</summary>
-    private const int GatheredBytesMax = 64 << 10;
+    private const int GatheredBytesMax = 128 << 10;
 
     private readonly List<Proposal> _arrived = [];
     private Entry[] _batch = [];
