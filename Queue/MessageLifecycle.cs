@@ -52,7 +52,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             {
                 var stored = rest[..run.SizeOf(done)];
                 message.Payload = _payloads.Add(queue.Number, queue.NextOffset++, stored, run.HasHeaders(done));
-                message.PayloadHash = Crc32C.Of(stored);
+                message.PayloadHash = run.ChecksumOf(done);
                 message.Priority = run.Priority;
                 message.State = MessageState.Ready;
                 message.SortKey = queue.NextOrder++;

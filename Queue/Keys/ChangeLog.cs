@@ -14,7 +14,7 @@ internal sealed class ChangeLog(PayloadOptions options)
     /// <summary>What a change takes beside its key and value.</summary>
     private const int OverheadBytes = 64;
 
-    private readonly Arena _bytes = new();
+    private readonly BlockQueue _bytes = new();
     private readonly PagedQueue<Change> _changes = new();
 
     /// <summary>The last revision of which changes may be missing.</summary>
@@ -34,12 +34,8 @@ internal sealed class ChangeLog(PayloadOptions options)
     /// <summary>Whether <c>count</c> changes with <c>bytes</c> bytes in total fit into the history together.</summary>
     public bool CanHold(int count, long bytes) => bytes + ((long)count * OverheadBytes) <= options.HistoryBytes;
 
-    /// <summary>Releases unused memory, and forgets old changes if this machine's share of the memory has shrunk.</summary>
-    public void Trim()
-    {
-        Shrink();
-        _bytes.Trim();
-    }
+    /// <summary>Forgets old changes if this machine's share of the memory has shrunk.</summary>
+    public void Trim() => Shrink();
 
     /// <summary>Forgets all changes up to a revision.</summary>
     public void Forget(ulong revision)
@@ -91,8 +87,8 @@ internal sealed class ChangeLog(PayloadOptions options)
     private void RemoveFirst()
     {
         var change = _changes.Dequeue();
-        _bytes.Free(change.Key);
-        _bytes.Free(change.Value);
+        _bytes.FreeOldest(change.Key);
+        _bytes.FreeOldest(change.Value);
         Forgotten = change.Revision;
     }
 

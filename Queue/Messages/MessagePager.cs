@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Queue.Storage;
 
@@ -76,6 +77,7 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
     /// Whether a page must stay in memory. Timers and message groups access their messages at random, so pages with such messages stay,
     /// unless they are mostly empty.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static bool IsPinned(MessagePage page)
     {
         var isDense = page.IsWhole || page.Bytes <= page.Count * Limits.PageBytesPerMessage;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Messages;
@@ -124,9 +125,10 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
 
     /// <summary>
     /// Loads the following messages in bulk, a page at a time, as long as they are ready, never leased, and consecutive in offset, order
-    /// and location.
+    /// and location. The loops over all messages are optimized at once, because the runtime recompiles nothing while a process starts.
     /// </summary>
     /// <returns>Their number.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int LoadFollowing(LiveQueue queue, SnapshotReader reader, ref SavedMessageFormat format, in SavedMessage before, int most)
     {
         var count = SavedMessageFormat.CountFollowing(reader.Buffered, before.Priority, most);

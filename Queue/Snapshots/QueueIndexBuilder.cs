@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Messages;
@@ -62,6 +63,7 @@ internal sealed class QueueIndexBuilder
 
     /// <summary>Visits the next message, and the ready ones that follow it in a plain page.</summary>
     /// <returns>Their number.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int Visit(int most)
     {
         var first = Next;
@@ -125,6 +127,7 @@ internal sealed class QueueIndexBuilder
         _count = 0;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool IsAscending()
     {
         var i = 1;
@@ -138,6 +141,7 @@ internal sealed class QueueIndexBuilder
 
     /// <summary>Takes the first message of a run, and the ready ones that follow it both there and in a plain page.</summary>
     /// <returns>Their number.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int Merge(Run run, int most)
     {
         var slot = run.Slots[run.Taken];

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Snapshots;
@@ -97,6 +98,7 @@ internal struct SavedMessageFormat
     /// <param name="fields">The next messages, from the sixth format on.</param>
     /// <param name="priority">The priority that they must have.</param>
     /// <param name="most">Where to stop.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static int CountFollowing(ReadOnlySpan<byte> fields, int priority, int most)
     {
         var kind = (int)MessageState.Ready | (priority << PriorityShift);

@@ -33,10 +33,13 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     public Action? Damaged => options.Damaged;
 
     /// <summary>
-    /// The size to which the cache shrinks: half of its maximum while nobody reads, as on followers. A growing backlog evicts its oldest
-    /// chunks, which consumers need first, so more memory would save no read.
+    /// The size to which the cache shrinks: an eighth of its maximum while nobody reads, as on followers. A growing backlog evicts its
+    /// oldest chunks, which consumers need first, so more memory would save no read.
     /// </summary>
-    private long BytesWanted => _bytesSinceRead > BytesMax / 2 ? BytesMax / 2 : BytesMax;
+    private long BytesWanted => _bytesSinceRead > UnreadBytesMax ? UnreadBytesMax : BytesMax;
+
+    /// <summary>It has room for the chunks that are being written, and for a state that is so small that its chunks get no files.</summary>
+    private long UnreadBytesMax => Math.Min(BytesMax / 2, Math.Max(BytesMax / 8, options.CopiedBytesMax));
 
     private bool CanWriteEarly =>
         Files is not null

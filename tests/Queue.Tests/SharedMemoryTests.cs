@@ -32,6 +32,29 @@ public sealed class SharedMemoryTests
     }
 
     [Fact]
+    public void A_block_queue_keeps_its_blocks_and_returns_its_pages()
+    {
+        var (blocks, random, stored) = (new BlockQueue(), new Prng(1), new Queue<(Block Block, byte[] Bytes)>());
+        for (var step = 0; step < 20_000 || stored.Count > 0; step++)
+        {
+            if (stored.Count == 0 || (step < 20_000 && random.Chance(step / 500 % 2 == 0 ? 0.8 : 0.2)))
+            {
+                var bytes = new byte[random.Between(0, 1 << random.Between(1, 17))];
+                random.Fill(bytes);
+                stored.Enqueue((blocks.Store(bytes), bytes));
+                continue;
+            }
+
+            var oldest = stored.Dequeue();
+            Assert.True(blocks.Read(oldest.Block).SequenceEqual(oldest.Bytes));
+            blocks.FreeOldest(oldest.Block);
+            Assert.InRange(blocks.BytesHeld, blocks.BytesUsed, (3 * blocks.BytesUsed) + (1 << 19));
+        }
+
+        Assert.Equal(0, blocks.BytesHeld);
+    }
+
+    [Fact]
     public void Changes_of_any_sizes_stay_near_their_share()
     {
         var (log, revision) = (new ChangeLog(PayloadOptions.InMemory with { Sharers = static () => 32 }), 0UL);

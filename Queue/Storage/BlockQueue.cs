@@ -1,0 +1,107 @@
+using Wetware.Core;
+
+namespace Wetware.Queue.Storage;
+
+/// <summary>
+/// Stores blocks of bytes that are freed in the order in which they were stored. They lie one after another in pooled pages, so storing
+/// one needs no search, and freeing it does not touch its bytes. A page is returned when a block of a later page is freed, or the last one.
+/// </summary>
+internal sealed class BlockQueue
+{
+    /// <summary>The first pages are small, because a node can have thousands of these queues.</summary>
+    private const int PageBytesMin = 1 << 10;
+    private const int PageBytesMax = 64 << 10;
+
+    private readonly List<byte[]> _pages = [];
+
+    // A full-sized page that waits for its next use, so that a steady stream needs no pool.
+    private byte[]? _spare;
+
+    // The number of the oldest page. Numbers wrap around.
+    private int _first;
+
+    // The end of the last block in the newest page.
+    private int _end;
+
+    /// <summary>Bytes of memory that it holds, used or not.</summary>
+    public long BytesHeld { get; private set; }
+
+    /// <summary>The bytes of the blocks.</summary>
+    public long BytesUsed { get; private set; }
+
+    /// <summary>Stores a copy of some bytes until <see cref="FreeOldest"/>.</summary>
+    public Block Store(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.IsEmpty)
+        {
+            return Block.Empty;
+        }
+
+        if (_pages.Count == 0 || bytes.Length > _pages[^1].Length - _end)
+        {
+            _pages.Add(TakePage(bytes.Length));
+            _end = 0;
+        }
+
+        var block = new Block(unchecked(_first + _pages.Count - 1), _end, bytes.Length);
+        bytes.CopyTo(_pages[^1].AsSpan(_end));
+        _end += bytes.Length;
+        BytesUsed += bytes.Length;
+        return block;
+    }
+
+    /// <summary>The stored bytes, valid until the block is freed.</summary>
+    public ReadOnlySpan<byte> Read(in Block block) =>
+        block.Length == 0 ? [] : _pages[unchecked(block.Chunk - _first)].AsSpan(block.Start, block.Length);
+
+    /// <summary>Frees a block. All that were stored before it must have been freed.</summary>
+    public void FreeOldest(in Block block)
+    {
+        if (block.Length == 0)
+        {
+            return;
+        }
+
+        BytesUsed -= block.Length;
+        Invariant.Check(BytesUsed >= 0);
+        var unused = BytesUsed == 0 ? _pages.Count : unchecked(block.Chunk - _first);
+        for (var i = 0; i < unused; i++)
+        {
+            if (_spare is null && _pages[i].Length == PageBytesMax)
+            {
+                _spare = _pages[i];
+            }
+            else
+            {
+                Release(_pages[i]);
+            }
+        }
+
+        _pages.RemoveRange(0, unused);
+        _first = unchecked(_first + unused);
+        if (BytesUsed == 0 && _spare is not null)
+        {
+            Release(_spare);
+            _spare = null;
+        }
+    }
+
+    private byte[] TakePage(int bytesMin)
+    {
+        if (_spare is { } spare && bytesMin <= spare.Length)
+        {
+            _spare = null;
+            return spare;
+        }
+
+        var page = ByteArrays.Rent(Math.Max(bytesMin, (int)Math.Clamp(BytesUsed, PageBytesMin, PageBytesMax)));
+        BytesHeld += page.Length;
+        return page;
+    }
+
+    private void Release(byte[] page)
+    {
+        BytesHeld -= page.Length;
+        ByteArrays.Return(page);
+    }
+}
