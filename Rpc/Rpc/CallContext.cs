@@ -137,6 +137,23 @@ public abstract class CallContext
     }
 
     /// <summary>
+    /// Frees the parameters, but hands over the array in which they were received. So the bytes that the handler has read from them stay
+    /// valid without a copy, until it returns the array to <see cref="ByteArrays"/>.
+    /// </summary>
+    /// <param name="wantedBytes">How many of those bytes the handler keeps. An array is not handed over for a small part of it.</param>
+    /// <returns>Null if the parameters are unchanged, and must be copied.</returns>
+    internal byte[]? TryTakeParamsArray(int wantedBytes)
+    {
+        if (Params is not { } message || wantedBytes < message.SizeBytes / 2 || message.TryTakeArray() is not { } array)
+        {
+            return null;
+        }
+
+        ReleaseParams();
+        return array;
+    }
+
+    /// <summary>
     /// Uses the results of another call as the results of this one (a tail call). If both calls are with the same peer, the results never
     /// pass through this process. Return from the handler afterwards.
     /// </summary>

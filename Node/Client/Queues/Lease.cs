@@ -286,7 +286,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         {
             var command = PooledCommand.Of(operation);
             var commands = Binding.Commands;
-            var status = await commands.SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+            var status = await commands.SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
             status = await commands.FollowAsync(command, status, cancellationToken).ConfigureAwait(false);
             command.Return();
             QueueFailures.ThrowUnlessOk(status, Queue.Name);

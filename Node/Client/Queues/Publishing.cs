@@ -103,7 +103,7 @@ internal static class Publishing
 
             try
             {
-                var status = await binding.Commands.SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+                var status = await binding.Commands.SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
                 Require(await binding.Commands.FollowAsync(command, status, cancellationToken).ConfigureAwait(false), queue);
                 break;
             }

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core.Threading;
 using Wetware.Host.Platform.Budget;
-using Wetware.Protocol;
 
 namespace Wetware.Host.Replication;
 
@@ -29,40 +28,57 @@ internal sealed class CommandLimiter(FairSemaphore<CommandLimiter> shared)
     public static FairSemaphore<CommandLimiter> NewShared(MemoryBudget budget) =>
         new(Math.Min(BytesMax, budget.Commands), holdersPerKey: int.MaxValue);
 
-    /// <summary>Sends a command when there is room. Each command in progress ends by its timeout at the latest.</summary>
-    public ValueTask<Outcome> SendAsync<T>(int bytes, T state, Func<T, ValueTask<Outcome>> send, CancellationToken stop) =>
-        bytes <= SmallBytesMax && _first.CurrentCount > 0 ? send(state) : SendInOrderAsync(bytes, state, send, stop);
+    /// <summary>Waits until there is room for a command. Each command in progress ends by its timeout at the latest.</summary>
+    public ValueTask<Permit> EnterAsync(int bytes, CancellationToken stop) =>
+        bytes <= SmallBytesMax && _first.CurrentCount > 0 ? default : WaitInOrderAsync(bytes, stop);
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    private async ValueTask<Outcome> SendInOrderAsync<T>(int bytes, T state, Func<T, ValueTask<Outcome>> send, CancellationToken stop)
+    private async ValueTask<Permit> WaitInOrderAsync(int bytes, CancellationToken stop)
     {
         await _first.WaitAsync(stop).ConfigureAwait(false);
-        var isFirst = true;
-        var isCharged = false;
+        if (bytes <= SmallBytesMax)
+        {
+            return new(this, chargedBytes: 0);
+        }
+
         try
         {
-            if (bytes > SmallBytesMax)
-            {
-                await shared.AcquireAsync(this, bytes, stop).ConfigureAwait(false);
-                isCharged = true;
-            }
-
-            var sending = send(state);
-            isFirst = false;
-            _first.Release();
-            return await sending.ConfigureAwait(false);
+            await shared.AcquireAsync(this, bytes, stop).ConfigureAwait(false);
+            return new(this, bytes);
         }
-        finally
+        catch
         {
-            if (isCharged)
+            _first.Release();
+            throw;
+        }
+    }
+
+    private void Refund(int bytes) => shared.Release(this, bytes);
+
+    /// <summary>The room for one command. Until <see cref="Sent"/>, the session's later commands wait, so that none overtakes it.</summary>
+    internal struct Permit(CommandLimiter limiter, int chargedBytes)
+    {
+        private bool _holdsLater = true;
+
+        /// <summary>Called when the command has started on its way to the log.</summary>
+        public void Sent()
+        {
+            if (_holdsLater)
             {
-                shared.Release(this, bytes);
+                _holdsLater = false;
+                limiter._first.Release();
+            }
+        }
+
+        /// <summary>Must be called once, when the command has its outcome or has failed.</summary>
+        public void End()
+        {
+            if (chargedBytes > 0)
+            {
+                limiter.Refund(chargedBytes);
             }
 
-            if (isFirst)
-            {
-                _first.Release();
-            }
+            Sent();
         }
     }
 }

@@ -305,6 +305,9 @@ internal sealed class RpcMessage : FramedMessage
     /// <summary>Removes the message's memory from the budget.</summary>
     public void LeaveBudget() => Builder.LeaveBudget();
 
+    /// <summary>Hands over the array of a received message that nobody else refers to. Then only a release may follow.</summary>
+    public byte[]? TryTakeArray() => !IsBuilder && IsUnshared ? _frame!.TryTakeArray() : null;
+
     /// <summary>Adds a reference.</summary>
     public RpcMessage Share()
     {

@@ -50,6 +50,19 @@ internal sealed class Frame
         Length = length;
     }
 
+    /// <summary>Hands over the array, if it is from <see cref="ByteArrays"/>. Then only <see cref="Release"/> may follow.</summary>
+    public byte[]? TryTakeArray()
+    {
+        if (Bytes.Length <= Limits.FrameBytesKept)
+        {
+            return null;
+        }
+
+        var taken = Bytes;
+        Bytes = _small;
+        return taken;
+    }
+
     /// <summary>Returns the frame and its memory to their pools.</summary>
     public void Release()
     {

@@ -35,6 +35,9 @@ internal abstract class FramedMessage
     /// <summary>The number of segments of a message that was built.</summary>
     public int SegmentCount => Builder.SegmentCount;
 
+    /// <summary>Whether the caller has the only reference.</summary>
+    private protected bool IsUnshared => Volatile.Read(ref _references) == 1;
+
     /// <summary>The builder of the message.</summary>
     private protected MessageBuilder Builder => _builder!;
 

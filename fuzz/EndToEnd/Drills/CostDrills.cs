@@ -35,6 +35,12 @@ internal static class CostDrills
 
         var large = await MeasureAsync(drill, queue, messages: 16, bytes: 10_240);
         Require(drill, "bytes written for a byte of 10 KB and a node", large.BytesWritten / (Batches * 16 * 10_240.0 * Nodes), 1.2);
+
+        // The client copies a payload three times. Each node copies it to its log and to its queue, and the leader also to the entry and
+        // to the request for each follower. That makes twelve. A very low count means that the simulator does not see the copies.
+        var copies = large.BytesCopied / (Batches * 16 * 10_240.0);
+        Violation.Unless(copies > Nodes, "the copies were not counted");
+        Require(drill, "copies of a message of 10 KB", copies, 12.6);
         await queue.PurgeAsync();
     }
 

@@ -49,19 +49,13 @@ internal sealed class PinnedCommands : IQueueCommands
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken)
     {
-        var status = await SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+        var status = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
         return await FollowAsync(command, status, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
-    /// Sends a command to its group once; <see cref="FollowAsync"/> must follow. Publishes, acks and puts call these two methods directly,
-    /// which saves them one async state machine.
-    /// </summary>
-    public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken) =>
-        SenderOf(command.Group).ExecuteAsync(command, cancellationToken);
-
-    /// <summary>
-    /// Follows <see cref="SubmitAsync"/>: if a split has moved the queue, so that the command had no effect, sends it to the new group.
+    /// Takes the status that a <see cref="QueueSender"/> has returned. If a split has moved the queue, so that the command had no effect,
+    /// sends it to the new group. Publishes, acks and puts call the sender and this method directly, which saves an async state machine.
     /// </summary>
     public ValueTask<QueueStatus> FollowAsync(PooledCommand command, QueueStatus status, CancellationToken cancellationToken) =>
         MayHaveMoved(status) ? new(ResubmitAsync(command, status, cancellationToken)) : new(status);
@@ -284,7 +278,7 @@ internal sealed class PinnedCommands : IQueueCommands
         while (MayHaveMoved(status) && await Moves.LearnAsync(status, command.ListQueues(), since, cancellationToken).ConfigureAwait(false))
         {
             command.Follow(Moves);
-            status = await SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+            status = await SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
         }
 
         return status;

@@ -58,7 +58,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             QueueStatus status;
             try
             {
-                status = await pinned.SubmitAsync(command, stop).ConfigureAwait(false);
+                status = await pinned.SenderOf(command.Group).ExecuteAsync(command, stop).ConfigureAwait(false);
                 status = await pinned.FollowAsync(command, status, stop).ConfigureAwait(false);
             }
             catch (IncarnationException) when (pinned.Session.HasEnded)

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Consensus.Storage;
 
@@ -10,8 +11,8 @@ internal sealed class LogThread : ILogScheduler, IDisposable
 
     private readonly RaftLoop _loop;
 
-    // A semaphore would spin before it sleeps, after each flush, and take a third of the processor time of a small write.
-    private readonly AutoResetEvent _start = new(false);
+    // A SemaphoreSlim would spin before it sleeps, after each flush, and take a third of the processor time of a small write.
+    private readonly Wakeup _start = new();
     private readonly Thread _thread;
 
     // Guards the number of snapshots that are being stored or read.
@@ -87,7 +88,7 @@ internal sealed class LogThread : ILogScheduler, IDisposable
     {
         while (!_isStopping)
         {
-            _start.WaitOne();
+            _start.Wait();
             if (Interlocked.Exchange(ref _flush, null) is { } flush)
             {
                 flush();

@@ -8,12 +8,12 @@ namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
 /// A message on its way to or from a Raft loop, with copies of its entries. Payloads in reused memory stay valid, because the envelope
-/// either holds their chunks or has copied them. Pooled: the receiver returns the envelope after handling the message.
+/// holds their chunks, owns their receive buffer, or has copied them. Pooled: the receiver returns the envelope after handling the message.
 /// </summary>
 internal sealed class Envelope
 {
     /// <summary>Payloads with fewer bytes in all are copied, so that a small message that waits does not keep a whole chunk.</summary>
-    private const int SharedBytesMin = 4 << 10;
+    public const int SharedBytesMin = 4 << 10;
 
     private readonly List<EntryChunk> _held = [];
     private Entry[] _entries = [];
@@ -40,7 +40,7 @@ internal sealed class Envelope
         return envelope;
     }
 
-    /// <summary>An envelope with room for entries. The caller fills them in, and calls <see cref="CopyPayloads"/>.</summary>
+    /// <summary>An envelope with room for entries. The caller fills them in, and copies or adopts their payloads.</summary>
     public static Envelope Rent(in Message message, int entries)
     {
         var envelope = Pool<Envelope>.Rent();
@@ -64,6 +64,21 @@ internal sealed class Envelope
         }
     }
 
+    /// <summary>Takes over the array from <see cref="ByteArrays"/> in which those payloads lie.</summary>
+    public void AdoptPayloads(byte[] array) => _payloads = array;
+
+    /// <summary>The size of those payloads.</summary>
+    public int CountReusedBytes()
+    {
+        var bytes = 0;
+        foreach (ref readonly var entry in Entries)
+        {
+            bytes += EntryMemory.IsReused(entry) ? entry.Data.Length : 0;
+        }
+
+        return bytes;
+    }
+
     /// <summary>Moves the payloads into a group's memory, where they outlive <see cref="Return"/>.</summary>
     public void MovePayloadsTo(EntryMemory memory) => memory.Keep(Entries, ref _payloads);
 
@@ -78,17 +93,6 @@ internal sealed class Envelope
         _payloads = [];
         _message = default;
         Pool<Envelope>.Return(this);
-    }
-
-    private int CountReusedBytes()
-    {
-        var bytes = 0;
-        foreach (ref readonly var entry in Entries)
-        {
-            bytes += EntryMemory.IsReused(entry) ? entry.Data.Length : 0;
-        }
-
-        return bytes;
     }
 
     /// <summary>Holds the chunks of all reused payloads, or none if one of these is outside the group's memory.</summary>

@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol;
 using Wetware.Raft;
+using Wetware.Rpc;
 using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Consensus.Transport;
@@ -56,7 +57,12 @@ internal static class MessageCodec
     }
 
     /// <summary>Reads a message into memory that is not reused.</summary>
-    public static Message Read(Wire.Message.Reader wire) => ReadEntries(wire, ReadHead(wire)).Message;
+    public static Message Read(Wire.Message.Reader wire)
+    {
+        var envelope = ReadEntries(wire, ReadHead(wire));
+        envelope.CopyPayloads();
+        return envelope.Message;
+    }
 
     /// <summary>Reads a message without its entries. A snapshot contains only its metadata, because the data is sent separately.</summary>
     public static Message ReadHead(Wire.Message.Reader wire) =>
@@ -78,7 +84,7 @@ internal static class MessageCodec
             Snapshot = wire.HasSnapshot ? new Snapshot(Read(wire.Snapshot), default) : null,
         };
 
-    /// <summary>Adds copies of its entries to a message that was read.</summary>
+    /// <summary>Adds its entries to a message that was read. Their payloads still lie in the request, until <see cref="KeepPayloads"/>.</summary>
     public static Envelope ReadEntries(Wire.Message.Reader wire, in Message message)
     {
         var entries = wire.Entries;
@@ -90,8 +96,37 @@ internal static class MessageCodec
             envelope.Entries[i] = EntryMemory.IsReused(entry) ? entry : entry with { Data = entry.Data.ToArray() };
         }
 
-        envelope.CopyPayloads();
         return envelope;
+    }
+
+    /// <summary>
+    /// Makes the payloads of received messages outlive their request, which must not be read afterwards. If they are large and all belong
+    /// to one message, its envelope takes over the receive buffer. Otherwise, they are copied.
+    /// </summary>
+    public static void KeepPayloads(ReadOnlySpan<RaftEvent> received, CallContext request)
+    {
+        var allBytes = 0;
+        foreach (ref readonly var happened in received)
+        {
+            allBytes += ((Envelope)happened.Subject!).CountReusedBytes();
+        }
+
+        foreach (ref readonly var happened in received)
+        {
+            var envelope = (Envelope)happened.Subject!;
+            if (
+                allBytes >= Envelope.SharedBytesMin
+                && envelope.CountReusedBytes() == allBytes
+                && request.TryTakeParamsArray(allBytes) is { } array
+            )
+            {
+                envelope.AdoptPayloads(array);
+            }
+            else
+            {
+                envelope.CopyPayloads();
+            }
+        }
     }
 
     private static SnapshotMetadata Read(Wire.SnapshotMetadata.Reader wire) =>

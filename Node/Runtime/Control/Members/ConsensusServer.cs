@@ -69,6 +69,8 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
             }
         }
 
+        MessageCodec.KeepPayloads(arrived.AsSpan(0, count), call.Untyped);
+
         // Posted together, so that the answers of all groups are also sent together.
         var isTaken = consensus.Loop.Post(arrived.AsSpan(0, count));
         ArrayPool<RaftEvent>.Shared.Return(arrived, clearArray: true);

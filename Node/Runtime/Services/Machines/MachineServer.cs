@@ -167,17 +167,17 @@ internal sealed class MachineServer(
             }
 
             commandBudget.Require(group, header.HasCommands ? MemoryAlarms.Data : MemoryAlarms.None);
-            var placed = request with { Group = group };
-            var recipient = new Recipient(reply, Resumption.Alone);
-            var sending = isQuery
-                ? groups.RequestAsync(placed, recipient, stop)
-                : _limiter.SendAsync(
-                    bytes.Length,
-                    (groups, placed, recipient, stop),
-                    static one => one.groups.RequestAsync(one.placed, one.recipient, one.stop),
-                    stop
-                );
-            return await sending.ConfigureAwait(false);
+            var room = isQuery ? default : await _limiter.EnterAsync(bytes.Length, stop).ConfigureAwait(false);
+            try
+            {
+                var sending = groups.RequestAsync(request with { Group = group }, new Recipient(reply, Resumption.Alone), stop);
+                room.Sent();
+                return await sending.ConfigureAwait(false);
+            }
+            finally
+            {
+                room.End();
+            }
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
         {

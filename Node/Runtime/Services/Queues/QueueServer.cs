@@ -305,13 +305,17 @@ internal sealed class QueueServer(
         }
         else
         {
-            var sending = limiter.SendAsync(
-                sent.Length,
-                (Server: this, group, command, recipient, stop),
-                static one => one.Server.SendAsync(one.group, one.command, one.recipient, one.stop),
-                stop
-            );
-            outcome = await sending.ConfigureAwait(false);
+            var room = await limiter.EnterAsync(sent.Length, stop).ConfigureAwait(false);
+            try
+            {
+                var sending = SendAsync(group, command, recipient, stop);
+                room.Sent();
+                outcome = await sending.ConfigureAwait(false);
+            }
+            finally
+            {
+                room.End();
+            }
         }
 
         copy.Return();

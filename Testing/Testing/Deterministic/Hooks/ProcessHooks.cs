@@ -22,6 +22,14 @@ internal static unsafe class ProcessHooks
         return 0;
     }
 
+    /// <summary>Fails, so that Wetware uses an event of the base library, on which a thread waits in the scheduler.</summary>
+    [Hook("libc.sem_init")]
+    public static long RefuseSemaphore() => -1;
+
+    [Hook("Buffer::MemmoveInternal(Byte&,Byte&,UIntPtr)", IsOptional = true)]
+    public static void CountCopy(object? _, object? __, nint bytes) =>
+        OsProcess.Current.Computer.Counts += new IoCounts(BytesCopied: bytes);
+
     [Hook("libc.getrlimit")]
     public static long Limit(int _, long* softAndHard)
     {

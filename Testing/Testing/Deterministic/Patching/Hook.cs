@@ -6,7 +6,8 @@ namespace Wetware.Testing.Deterministic.Patching;
 /// <param name="Target">See <see cref="HookAttribute"/>.</param>
 /// <param name="Handler">The method of the simulator.</param>
 /// <param name="TakesName">See <see cref="HookAttribute.TakesName"/>.</param>
-internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName)
+/// <param name="IsOptional">See <see cref="HookAttribute.IsOptional"/>.</param>
+internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName, bool IsOptional)
 {
     /// <summary>The result of a handler that lets the target run.</summary>
     public const long Real = long.MinValue;
@@ -40,7 +41,7 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName)
             from attribute in method.GetCustomAttributes<HookAttribute>()
             where attribute.Runtime == 0 || attribute.Runtime == Environment.Version.Major
             from target in attribute.Targets
-            select new Hook(target, method, attribute.TakesName),
+            select new Hook(target, method, attribute.TakesName, attribute.IsOptional),
         ];
 
     /// <summary>Sets the function pointers in the patched runtime of this process, and returns that of <see cref="Setter"/>.</summary>

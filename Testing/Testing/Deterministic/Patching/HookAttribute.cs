@@ -1,7 +1,7 @@
 namespace Wetware.Testing.Deterministic.Patching;
 
 /// <summary>
-/// Runs a static method before a target, on simulated threads only. It takes the first arguments of the target, with the instance first; a struct is boxed, and a span is null.
+/// Runs a static method before a target, on simulated threads only. It takes the first arguments of the target, with the instance first; a struct is boxed, and a span or a reference to a variable is null.
 /// Its result replaces the target's, unless that is <see cref="Hook.Real"/> or it has none. It must not throw.
 /// </summary>
 /// <param name="targets">
@@ -15,6 +15,9 @@ internal sealed class HookAttribute(params string[] targets) : Attribute
 
     /// <summary>The only major version of .NET that has these targets; zero if all have them.</summary>
     public int Runtime { get; init; }
+
+    /// <summary>Whether a simulation also works on a runtime that lacks these targets.</summary>
+    public bool IsOptional { get; init; }
 
     /// <summary>Whether the method takes the name of the target instead of its arguments.</summary>
     public bool TakesName { get; init; }

@@ -301,7 +301,7 @@ internal sealed class ModulePatcher
 
             call.Parameters.Add(new(type));
             var actual = argument.ParameterType;
-            if (actual.Name is "Span`1" or "ReadOnlySpan`1")
+            if (actual.IsByReference || actual.Name is "Span`1" or "ReadOnlySpan`1")
             {
                 yield return Create(OpCodes.Ldnull);
                 continue;

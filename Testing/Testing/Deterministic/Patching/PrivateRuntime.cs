@@ -72,7 +72,10 @@ internal sealed record PrivateRuntime(string Host, string Program, string[] Stat
             patched[name] = patcher.Patch(paths[name], ModuleRole.Hooked);
         }
 
-        if (Array.Find(hooks, hook => !hook.IsOfApplication && !patcher.Found.Contains(hook.Target)) is { } missing)
+        if (
+            Array.Find(hooks, hook => hook is { IsOfApplication: false, IsOptional: false } && !patcher.Found.Contains(hook.Target)) is
+            { } missing
+        )
         {
             throw ModulePatcher.Unknown(missing.Target);
         }
