@@ -92,7 +92,7 @@ public class StaticStateTests
         || type == typeof(TaskScheduler)
         || type.Name
             is "ObjectPool`1"
-                or "Shelf[]"
+                or "ArrayShelf[]"
                 or "FairSemaphore`1"
                 or "ChangeSignal"
                 or "SharedMemoryQuota"
