@@ -34,6 +34,8 @@ internal static class DefaultMix
         DiskDrills.HangingDiskAsync,
         BulkDrills.DamagedBacklogAsync,
         BulkDrills.FullBacklogAsync,
+        BulkDrills.DamagedKeysAsync,
+        BulkDrills.BacklogUpgradeAsync,
         BulkDrills.LeaderLinkAsync,
         CostDrills.BatchCostAsync,
         DiskDrills.DamageAsync,

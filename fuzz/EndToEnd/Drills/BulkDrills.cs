@@ -1,10 +1,11 @@
 using Wetware.Client;
 using Wetware.Fuzz.Processes;
+using Wetware.Protocol;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>A backlog whose payloads stay in the log's segments, and a client that is busy enough to write to the leader.</summary>
+/// <summary>A backlog whose payloads stay in the log's segments, keys that snapshots share, and a client that is busy enough to write to the leader.</summary>
 internal static class BulkDrills
 {
     /// <summary>Any file of one node is damaged, also the segments that only parts still need.</summary>
@@ -72,6 +73,88 @@ internal static class BulkDrills
         await drill.SettleAsync();
     }
 
+    /// <summary>Snapshots share the parts of unchanged keys. A node loses power during a snapshot, or any of its files is damaged.</summary>
+    public static async Task DamagedKeysAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        drill.Options = drill.Options with { HasSmallChunks = true, ScrubInterval = TimeSpan.FromSeconds(1) };
+        await drill.StartAsync(3);
+        var keys = new BulkKeys();
+        var node = drill.PickVoter();
+        for (var range = 0; range < BulkKeys.Ranges; range++)
+        {
+            await keys.ChangeAsync(drill.Session, range);
+        }
+
+        await node.BackUpAsync();
+        for (var round = 0; round < 3; round++)
+        {
+            await keys.ChangeAsync(drill.Session, drill.Random.Between(0, BulkKeys.Ranges - 1));
+            await node.BackUpAsync();
+            Expect.That(round > 0 || await CountKeyPartsAsync(node) > 0);
+            await keys.ChangeAsync(drill.Session, drill.Random.Between(0, BulkKeys.Ranges - 1));
+            if (drill.Coin())
+            {
+                await LosePowerDuringAsync(drill, node, node.BackUpAsync());
+            }
+            else
+            {
+                node.BeforeStart = () => drill.Cluster.Log(DiskDamage.Apply(DrillNode.Folder, ref drill.Random));
+                await node.RestartAsync();
+            }
+
+            await Task.Delay(4_000);
+            await drill.SettleAsync(seconds: 90);
+            await node.Host.RunAsync(own => keys.AuditAsync(own.Session));
+        }
+    }
+
+    /// <summary>The cluster reaches the level of runs and shared parts while messages and keys arrive, and a node loses power.</summary>
+    public static async Task BacklogUpgradeAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        var current = drill.Options.Release;
+        drill.Options = drill.Options with { HasSmallChunks = true, Release = current with { LevelMax = FeatureLevel.Runs - 1 } };
+        await drill.StartAsync(3);
+        var bulk = new BulkStream();
+        var keys = new BulkKeys();
+        var queue = await drill.Session.Queues.OpenAsync(BulkStream.Name);
+        await WriteAsync();
+        foreach (var node in drill.Nodes)
+        {
+            await node.RestartAsync(node.Options with { Release = current });
+            await drill.SettleAsync();
+        }
+
+        var writing = WriteAsync();
+        await Task.Delay(drill.Random.Between(0, 50));
+        Expect.Equal(ClusterLevel.Max, (await drill.Session.Upgrade.FinalizeAsync()).Level);
+        await writing;
+        var victim = drill.PickVoter();
+        writing = WriteAsync();
+        await LosePowerDuringAsync(drill, victim, victim.BackUpAsync());
+        await writing;
+        await drill.SettleAsync(seconds: 90);
+        foreach (var node in drill.Nodes)
+        {
+            await node.BackUpAsync();
+            await node.RestartAsync();
+            await drill.SettleAsync();
+            await node.Host.RunAsync(async own => await bulk.AuditAsync(own.Session) + await keys.AuditAsync(own.Session));
+        }
+
+        async Task WriteAsync()
+        {
+            for (var range = 0; range < BulkKeys.Ranges; range += 2)
+            {
+                await PublishAsync(bulk, queue, batches: 3);
+                await keys.ChangeAsync(drill.Session, range);
+            }
+
+            await bulk.ConsumeAsync(queue, CancellationToken.None);
+        }
+    }
+
     /// <summary>The leader to which a client writes directly is lost. Each message still counts once, and keeps its place.</summary>
     public static async Task LeaderLinkAsync(Drill drill)
     {
@@ -130,6 +213,22 @@ internal static class BulkDrills
             await bulk.PublishAsync(queue);
         }
     }
+
+    /// <summary>Cuts the power of a node at a random moment of some work on it, which may therefore fail, and starts the node again.</summary>
+    private static async Task LosePowerDuringAsync(Drill drill, DrillNode node, Task work)
+    {
+        await Task.Delay(drill.Random.Between(0, 30));
+        node.Host.PowerOff();
+        node.Host.Start();
+        await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    private static Task<int> CountKeyPartsAsync(DrillNode node) =>
+        node.Host.RunAsync(static _ =>
+            Task.FromResult(
+                Directory.GetFiles($"{DrillNode.Folder}/log", "*.part").Count(static file => BulkKeys.IsPart(File.ReadAllBytes(file)))
+            )
+        );
 
     private static Task<string[]> ListFilesAsync(DrillNode node, string pattern) =>
         node.Host.RunAsync(_ =>
