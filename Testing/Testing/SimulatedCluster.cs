@@ -64,7 +64,7 @@ public sealed class SimulatedCluster
     internal Dictionary<string, bool> Exposure => _nemesis.Exposure;
 
     internal IEnumerable<SimulatedHost> HostsWithoutFault =>
-        _hosts.Skip(1).Where(host => _nemesis.HasRun && !_nemesis.Injected.Exists(fault => fault.Host == host.Name));
+        _hosts.Skip(1).Where(host => _nemesis.HasRun && !host.IsSpared && !_nemesis.Injected.Exists(fault => fault.Host == host.Name));
 
     /// <summary>Adds a line to the merged log.</summary>
     public void Log(string text) => _kernel.Write(OsProcess.Current.Computer.Name, text ?? "", isOfApplication: true);

@@ -63,7 +63,7 @@ public class ApplicationTests
             Assert.Equal((true, false), (worker.IsRunning, job.IsRunning));
         });
         Assert.Equal(["node1", "worker"], runs[0].Faults.Select(static fault => fault.Host).Distinct().Order());
-        Assert.Equal([new(GapKinds.HostWithoutFault, "job"), new(GapKinds.HostWithoutFault, "mock"), s_package], runs[0].Unchecked);
+        Assert.Equal([new(GapKinds.HostWithoutFault, "job"), s_package], runs[0].Unchecked);
     }
 
     [Fact]

@@ -230,14 +230,14 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             {
                 DataRaceException race => new($"{trace.Describe(race)}\nif you know that this is safe: {Gap.Remedy(race.Gap)}"),
                 not null when thrown == caught => new(
-                    $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {thrown.Message}\n{Gap.Remedy(GapKinds.CaughtAssertion)}",
+                    $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {trace.Describe(thrown)}\n{Gap.Remedy(GapKinds.CaughtAssertion)}",
                     Exception: run.Outside(thrown)
                 ),
                 not null when thrown == lost => new(
-                    $"a task that nobody awaits threw {thrown.GetType().Name}: {thrown.Message}\n{Gap.Remedy(GapKinds.UnobservedWork)}",
+                    $"a task that nobody awaits threw {thrown.GetType().Name}: {trace.Describe(thrown)}\n{Gap.Remedy(GapKinds.UnobservedWork)}",
                     Exception: run.Outside(thrown)
                 ),
-                not null => new($"{thrower} threw {thrown.GetType().Name}: {thrown.Message}", Exception: run.Outside(thrown)),
+                not null => new($"{thrower} threw {thrown.GetType().Name}: {trace.Describe(thrown)}", Exception: run.Outside(thrown)),
                 _ => wrong is null ? new(trace.Describe(hang!)) : new(null, wrong),
             };
     }
@@ -265,9 +265,18 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
     private void OnThrown(object? sender, FirstChanceExceptionEventArgs thrown)
     {
-        if (ControlledThread.Current?.Scheduler == _scheduler && !_scheduler.IsAborting && _scheduler.Failure is null)
+        if (
+            ControlledThread.Current is { } thread
+            && thread.Scheduler == _scheduler
+            && !_scheduler.IsAborting
+            && _scheduler.Failure is null
+        )
         {
             _assertions?.Note(thrown.Exception);
+            if (thread.AtomicDepth == 0)
+            {
+                _scheduler.Note(thread, StepKind.Throw, reference: thrown.Exception);
+            }
         }
     }
 
@@ -302,7 +311,8 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
                 }
 
                 var limit = (long)_options.StepsMax * (run.IsCreated ? 1 : CreationFactor);
-                hang = halt == Halt.Idle || patience >= limit ? new(_scheduler.Threads, halt == Halt.Idle ? null : limit) : null;
+                hang =
+                    halt == Halt.Idle || patience >= limit ? new(_scheduler.Threads, halt == Halt.Idle ? null : limit, !_isScenario) : null;
                 patience = Math.Min(limit, 8 * patience);
             }
 

@@ -7,13 +7,15 @@ namespace Wetware.Linearizability.Exploring;
 /// <summary>The threads of a run that cannot end, as they were before they were unwound.</summary>
 /// <param name="threads">The scheduler's threads.</param>
 /// <param name="steps">The steps of a livelock; null if all threads wait.</param>
-internal sealed class Hang(List<ControlledThread> threads, long? steps)
+/// <param name="hasModel">False for a scenario.</param>
+internal sealed class Hang(List<ControlledThread> threads, long? steps, bool hasModel)
 {
     public string Headline { get; } =
-        steps is not null ? $"livelock: no call has returned in {steps} steps (StepsMax), and the model does not allow that"
-        : threads.Exists(thread => OwnerOf(thread.Resource, threads) is not null)
-            ? "deadlock: all threads wait, and the model does not allow that"
-        : "deadlock or lost wake-up: all threads wait, and the model does not allow that";
+        (
+            steps is not null ? $"livelock: no call has returned in {steps} steps (StepsMax)"
+            : threads.Exists(thread => OwnerOf(thread.Resource, threads) is not null) ? "deadlock: all threads wait"
+            : "deadlock or lost wake-up: all threads wait"
+        ) + (hasModel ? ", and the model does not allow that" : "");
 
     /// <summary>Each thread that has not ended, and what it is doing.</summary>
     public (ControlledThread Thread, string State)[] Threads { get; } =

@@ -2,9 +2,11 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Wetware.Linearizability.Hooks;
 using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Reports;
 using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Values;
 using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Exploring;
@@ -23,9 +25,19 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
     public Interleaving Write()
     {
         var rows = new List<Interleaving.Row>();
+        var thrown = new HashSet<object>(ReferenceEqualityComparer.Instance);
         var shown = steps
             .SkipWhile(static step => step.Kind != StepKind.Invoke)
-            .Where(static step => step.Site != default || step.Kind is not (StepKind.Access or StepKind.Preemption))
+            .Where(step =>
+                step.Kind switch
+                {
+                    StepKind.Access => step.Site != default && sandbox.Find(step.Site)?.IsGenerated != true,
+                    StepKind.Preemption => step.Site != default,
+                    StepKind.Throw => thrown.Add(step.Reference!) && OriginOf((Exception)step.Reference!) is not null,
+                    StepKind.Start => LibraryMethodOf((Delegate)step.Reference!) is not null,
+                    _ => true,
+                }
+            )
             .ToArray();
         for (int at = 0, end; at < shown.Length; at = end)
         {
@@ -35,7 +47,9 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
                 step.Kind == StepKind.Invoke
                 && history[(int)step.Number!] is var call
                 && IsAlone(call)
-                && Array.FindIndex(shown, end, next => next.Kind != StepKind.Access || next.Thread != step.Thread) is >= 0 and var last
+                && Array.FindIndex(shown, end, next => next.Kind is not (StepKind.Access or StepKind.Throw) || next.Thread != step.Thread)
+                    is >= 0
+                        and var last
                 && shown[last].Kind == StepKind.Return
             )
             {
@@ -69,6 +83,12 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
 
         return new(rows, IsComplete: steps.Length < Limits.TraceStepsMax);
     }
+
+    /// <summary>The message of an exception, and where the user's code has thrown it.</summary>
+    public string Describe(Exception thrown) =>
+        OriginOf(thrown is AggregateException { InnerException: { } inner } ? inner : thrown) is { } site
+            ? $"{thrown.Message}\n  thrown at {site.Method}{(site.File is null ? "" : $", {site.Place}")}"
+            : thrown.Message;
 
     public string Describe(DataRaceException race) =>
         race.Message
@@ -131,6 +151,22 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
     private static string NameOf(Step step) =>
         step.Thread.IsPooled && step.Origin is { } origin ? $"{step.Thread.Name} of {origin.Name}" : step.Thread.Name;
 
+    /// <summary>The innermost line of the user's code that an exception has passed; null for none.</summary>
+    private Site? OriginOf(Exception thrown) =>
+        new StackTrace(thrown, fNeedFileInfo: true)
+            .GetFrames()
+            .Where(frame => frame.GetMethod() is { } method && sandbox.IsUsers(method.Module.Assembly))
+            .Select(SiteOf)
+            .FirstOrDefault();
+
+    /// <summary>The name of a library's public method that was passed as a method group; null for any other delegate.</summary>
+    private string? LibraryMethodOf(Delegate action) =>
+        action.Method is { IsPublic: true, DeclaringType: { } type } method
+        && !sandbox.IsUsers(type.Assembly)
+        && (type.IsPublic || method.IsDefined(typeof(ReplacesAttribute), inherit: false))
+            ? $"{TypeNames.Of(type.IsPublic ? type : action.Target?.GetType() ?? type)}.{method.Name}"
+            : null;
+
     private bool IsAlone(Operation<TInput, TOutput> call) =>
         history.Count(other => other.Invoked <= call.Returned && call.Invoked <= other.Returned) == 1;
 
@@ -140,6 +176,13 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
             StepKind.Invoke => new(NameOf(step), "", $"calls {ValueText.Of(history[step.Number!.Value].Input)}", ""),
             StepKind.Return => new(NameOf(step), "", $"returns: {history[step.Number!.Value]}", ""),
             StepKind.Time => new(NameOf(step), "", $"{ValueText.Of(TimeSpan.FromTicks(step.Number!.Value).TotalMilliseconds)} ms pass", ""),
+            StepKind.Start => new(NameOf(step), "", $"runs {LibraryMethodOf((Delegate)step.Reference!)}", ""),
+            StepKind.Throw when OriginOf((Exception)step.Reference!) is { } origin => new(
+                NameOf(step),
+                origin.Place,
+                $"throws {step.Reference!.GetType().Name}",
+                SourceOf(origin)
+            ),
             StepKind.Wait => new(NameOf(step), site?.Place ?? "", "waits", ""),
             _ => new(NameOf(step), site!.Place, $"is preempted before: {site.Action}", SourceOf(site)),
         };
@@ -153,7 +196,7 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
             { HasReference: false } => site.Action,
             { Reference: null or string or int or long or bool } => $"{site.Action} = {ValueText.Of(step.Reference)}",
             { Reference: var one } =>
-                $"{site.Action} = {Site.Plain(one.GetType().Name)}#{(_objects.TryAdd(one, _objects.Count + 1) ? _objects.Count : _objects[one])}",
+                $"{site.Action} = {Site.Plain(TypeNames.Of(one.GetType()))}#{(_objects.TryAdd(one, _objects.Count + 1) ? _objects.Count : _objects[one])}",
         };
     }
 

@@ -1,4 +1,5 @@
 using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Races;
 
@@ -27,7 +28,7 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
     /// </summary>
     public GapKinds Gap { get; init; }
 
-    public string TargetName => Target is Extent ? "span" : Target.GetType().Name.Split('`')[0];
+    public string TargetName => Target is Extent ? "span" : TypeNames.Of(Target.GetType());
 
     public bool ConflictsWith(Access other) =>
         Thread != other.Thread && (Use, other.Use) is (Use.Write, Use.Write or Use.Read) or (Use.Read, Use.Write) && Overlaps(other);

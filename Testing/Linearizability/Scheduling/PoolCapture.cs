@@ -13,6 +13,8 @@ internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTa
 {
     private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
 
+    private static readonly FieldInfo? s_action = typeof(Task).GetField("m_action", Any);
+
     /// <summary>The method by which the thread pool runs a task.</summary>
     public static string ExecuteName => Environment.Version.Major > 10 ? "ExecuteDirectly" : "ExecuteFromThreadPool";
 
@@ -50,6 +52,16 @@ internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTa
     /// <summary>Runs the task that the calling thread has just started, here and now.</summary>
     public void RunLatest() => runTask((Task)pop()!, null);
 
-    private Action Runner(object item) =>
-        item is Task task ? () => runTask(task, Thread.CurrentThread) : ((IThreadPoolWorkItem)item).Execute;
+    private Action Runner(object item) => item is Task task ? () => Run(task) : ((IThreadPoolWorkItem)item).Execute;
+
+    private void Run(Task task)
+    {
+        // A task such as Task.Run(source.Cancel) runs no rewritten code, so nothing else would show it in the trace.
+        if (ControlledThread.Current is { Scheduler.Observer: not null } thread && s_action?.GetValue(task) is { } action)
+        {
+            thread.Scheduler.Note(thread, StepKind.Start, reference: action);
+        }
+
+        runTask(task, Thread.CurrentThread);
+    }
 }

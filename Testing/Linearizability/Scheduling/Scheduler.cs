@@ -307,11 +307,11 @@ internal sealed class Scheduler : IDisposable
         return false;
     }
 
-    public void Note(ControlledThread thread, StepKind kind, long? number = null)
+    public void Note(ControlledThread thread, StepKind kind, long? number = null, object? reference = null)
     {
         if (Trace.Count < Limits.TraceStepsMax && !IsAborting && Failure is null)
         {
-            Trace.Add(new(thread, thread.Origin, kind, thread.Site) { Number = number });
+            Trace.Add(new(thread, thread.Origin, kind, thread.Site) { Number = number, Reference = reference });
         }
     }
 

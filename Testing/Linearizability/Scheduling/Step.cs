@@ -19,6 +19,12 @@ internal enum StepKind
 
     /// <summary>The thread ends a call of the test.</summary>
     Return,
+
+    /// <summary>The thread throws or rethrows the exception in <see cref="Step.Reference"/>.</summary>
+    Throw,
+
+    /// <summary>The thread starts a task, whose delegate is in <see cref="Step.Reference"/>.</summary>
+    Start,
 }
 
 /// <summary>An entry of a run's trace.</summary>
@@ -31,7 +37,7 @@ internal record struct Step(ControlledThread Thread, ControlledThread? Origin, S
     /// <summary>The number that was read or written, or the position of the call.</summary>
     public long? Number { get; set; }
 
-    /// <summary>The reference that was read or written, if <see cref="HasReference"/>.</summary>
+    /// <summary>The reference that was read or written, if <see cref="HasReference"/>; otherwise see <see cref="Kind"/>.</summary>
     public object? Reference { get; set; }
 
     public bool HasReference { get; set; }

@@ -18,7 +18,7 @@ internal static class Accesses
             var isLocal = code == Code.Ldfld && previous?.OpCode.Code is Code.Ldloca or Code.Ldarga;
             return (isWrite || code is Code.Ldfld or Code.Ldsfld) && !isLocal && MayChange(field)
                 ? new(
-                    $"{(isWrite ? "write" : "read")} {Site.Plain(field.Name)}",
+                    $"{(isWrite ? "write" : "read")} {(field.Name.StartsWith("CS$<", StringComparison.Ordinal) ? Site.Closure : Site.Plain(field.Name))}",
                     isWrite,
                     KindOf(Resolve(field.FieldType, field.DeclaringType, null))
                 )

@@ -524,7 +524,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
 
     private Instruction LoadSite(Accesses.Access access, bool isAwait)
     {
-        var site = new Site(access.Action, Name, _line?.Document.Url, _line?.StartLine ?? 0)
+        // The compiler's handler of an async method follows the last statement, which may never have run.
+        var line = access.Action.EndsWith("MethodBuilder.SetException", StringComparison.Ordinal) ? null : _line;
+        var site = new Site(access.Action, Name, line?.Document.Url, line?.StartLine ?? 0)
         {
             Function = Function,
             IsAwait = isAwait,

@@ -7,6 +7,9 @@ namespace Wetware.Linearizability.Weaving;
 /// <param name="Line">The line there.</param>
 internal sealed record Site(string Action, string Method, string? File, int Line)
 {
+    /// <summary>Names the compiler's field that leads from a lambda's variables to those of the enclosing scope.</summary>
+    public const string Closure = "captured variables";
+
     /// <summary>See <see cref="FunctionName"/>.</summary>
     public string? Function { get; init; }
 
@@ -22,6 +25,10 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     /// <summary>Whether its value is true or false.</summary>
     public bool IsFlag { get; init; }
 
+    /// <summary>Whether the compiler has made it up, as it does the link between closures and the list of a collection expression.</summary>
+    public bool IsGenerated =>
+        Action.EndsWith(Closure, StringComparison.Ordinal) || Function?.StartsWith("<>z__", StringComparison.Ordinal) == true;
+
     public string Place => File is null ? Method : $"{File[(File.AsSpan().LastIndexOfAny('/', '\\') + 1)..]}:{Line}";
 
     /// <summary>The name of a method as its author knows it, given the full name of its type.</summary>
@@ -29,7 +36,11 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     {
         var nesting = type.Split('[')[0].Split('/', '+');
         var written = Array.FindLast(nesting, static name => !name.StartsWith('<')) ?? type;
-        return $"{Plain(written.Split('.')[^1])}.{Plain(method == "MoveNext" && nesting[^1].StartsWith('<') ? nesting[^1] : method)}";
+        var name = method == "MoveNext" && nesting[^1].StartsWith('<') ? nesting[^1] : method;
+
+        // An explicit implementation has the full name of its interface before its own.
+        name = name[0] is '<' or '.' ? name : name.Split('.')[^1];
+        return $"{Plain(written.Split('.')[^1])}.{Plain(name)}";
     }
 
     /// <summary>A name that a method shares with its state machine, but not with the lambdas in it.</summary>

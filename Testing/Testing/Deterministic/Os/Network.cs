@@ -19,6 +19,8 @@ internal sealed class Network(Kernel kernel)
     /// <summary>The sockets of all TCP connections that are not closed; each connection has one at either end.</summary>
     public List<TcpSocket> Connections { get; } = [];
 
+    public Refusals Refusals { get; } = new();
+
     /// <summary>The typical latency of a packet.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMicroseconds(250);
 

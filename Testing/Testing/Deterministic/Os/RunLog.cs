@@ -9,8 +9,15 @@ internal sealed class RunLog
     /// <summary>The number of latest lines of the user's own code with which a failure report starts.</summary>
     private const int ApplicationLinesMax = 20;
 
+    /// <summary>From a warning about the configuration that an application ships with, which the simulator overrides for its nodes.</summary>
+    private const string FoundsAlone = "this node founds a cluster of its own";
+    private const string IsJoined = "this node would found a cluster of its own, but here the simulator joins the nodes";
+
     private readonly Queue<(TimeSpan Time, string Source, string Text)> _lines = [];
     private readonly Queue<(TimeSpan Time, string Source, string Text)> _ofApplication = [];
+
+    /// <summary>The hosts whose peers the simulator sets.</summary>
+    public List<string> JoinedHosts { get; } = [];
 
     /// <summary>The latest lines of the user's own code, and the faults among them.</summary>
     public string OfApplication => Print(_ofApplication);
@@ -20,6 +27,11 @@ internal sealed class RunLog
 
     public void Add(TimeSpan time, string source, string text, bool isOfApplication)
     {
+        if (text.Contains(FoundsAlone, StringComparison.Ordinal) && JoinedHosts.Contains(source))
+        {
+            text = text.Replace(FoundsAlone, IsJoined, StringComparison.Ordinal);
+        }
+
         var line = (time, source, text[..Math.Min(text.Length, LineCharactersMax)]);
         Append(_lines, line, LinesMax);
         if (isOfApplication && !text.TrimStart().StartsWith("at ", StringComparison.Ordinal))

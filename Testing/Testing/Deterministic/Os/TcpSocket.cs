@@ -175,9 +175,11 @@ internal sealed class TcpSocket(OsProcess process, bool isV6) : OsSocket(process
             Establish(accepted);
             listener.Backlog!.Enqueue(accepted);
             listener.RaiseEvent();
+            Kernel.Network.Refusals.OnAccepted(to);
         }
         else
         {
+            Kernel.Network.Refusals.OnRefused(server, to);
             Fail(Errno.Refused);
         }
     }

@@ -18,6 +18,7 @@ internal sealed record FailedRun(RunPlan Plan, RunResult Result, Repetition Repe
         [
             Result.Text[..stack].TrimEnd(),
             .. Section("the application's last lines and the faults:", Result.ApplicationLog),
+            .. Section("refused connections:", Result.Refusals),
             .. Section("thrown:", Result.Text[stack..]),
             FormattableString.Invariant(
                 $"seed {Plan.Seed}, after {Result.Run.Elapsed.TotalSeconds:F3} virtual seconds, with {items.Length} of {generated} generated calls and faults"
@@ -29,7 +30,7 @@ internal sealed record FailedRun(RunPlan Plan, RunResult Result, Repetition Repe
             "the log ends:",
             .. Result
                 .Log.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                .Where(static line => !line.StartsWith("   at ", StringComparison.Ordinal))
+                .Where(static line => !IsStackFrame(line))
                 .TakeLast(ShownLinesMax),
             .. Save(folder),
             $"schedule {Result.Run.Schedule:x16}"
@@ -53,6 +54,10 @@ internal sealed record FailedRun(RunPlan Plan, RunResult Result, Repetition Repe
             Faults = items.Count(static item => item.IsFault),
         };
     }
+
+    /// <summary>Whether a line of the log is part of a stack trace. A logger may have indented it, after the time and the host.</summary>
+    private static bool IsStackFrame(string line) =>
+        line.Contains("   at ", StringComparison.Ordinal) && line.Contains('(', StringComparison.Ordinal);
 
     private static string[] Section(string title, string text) => text.Trim('\n') is { Length: > 0 } body ? [title, body] : [];
 

@@ -20,6 +20,9 @@ internal sealed record RunResult(ClusterRun Run, SimulationProblem? Problem)
     /// <inheritdoc cref="Os.RunLog.OfApplication"/>
     public string ApplicationLog { get; init; } = "";
 
+    /// <inheritdoc cref="Os.Refusals.Describe"/>
+    public string Refusals { get; init; } = "";
+
     /// <summary>The checker's page.</summary>
     public string? Timeline { get; init; }
 

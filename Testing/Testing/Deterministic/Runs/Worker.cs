@@ -109,6 +109,7 @@ internal static class Worker
                 {
                     Log = kernel.Log.ToString(),
                     ApplicationLog = kernel.Log.OfApplication,
+                    Refusals = kernel.Network.Refusals.Describe(listsClosedPorts: failure is HangException),
                 };
 
         // A preempted thread may hold a static lock for ever, so the worker cannot take another run.

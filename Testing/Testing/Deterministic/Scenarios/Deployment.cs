@@ -159,7 +159,9 @@ internal sealed class Deployment(SimulatedCluster cluster)
     private Task AddAsync()
     {
         var main = _main ?? throw new InvalidOperationException("first call StartNodesAsync or StartCopiesAsync");
-        Nodes.Add(cluster.StartHost($"node{++_started}", (host, stop) =>
+        var name = $"node{++_started}";
+        Kernel.Current.Log.JoinedHosts.Add(name);
+        Nodes.Add(cluster.StartHost(name, (host, stop) =>
             {
                 RestoreIfAsked(host);
                 return main(host, stop);

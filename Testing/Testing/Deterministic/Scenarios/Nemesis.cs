@@ -36,6 +36,7 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
         }
 
         HasRun = true;
+        kernel.Write("*", "InjectFaultsAsync begins", isOfApplication: true);
         var targets = _targets.Others;
         var earlierHosts = cluster.Hosts.Count;
         kinds &= deployment.Nodes.Count == 0 ? SimulatedFaults.Infrastructure : SimulatedFaults.All;

@@ -59,6 +59,6 @@ internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFau
         );
 
     public override string ToString() =>
-        $"at {AtMilliseconds} ms: {Name}"
+        $"{AtMilliseconds} ms after InjectFaultsAsync begins: {Name}"
         + (IsFault ? $" of {(HitsOther ? "a host" : Target == 0 ? "the leader" : "a node")} for {Milliseconds} ms" : "");
 }

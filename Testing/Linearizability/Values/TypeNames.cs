@@ -1,0 +1,20 @@
+namespace Wetware.Linearizability.Values;
+
+/// <summary>Names types in reports.</summary>
+internal static class TypeNames
+{
+    /// <summary>
+    /// The name under which a user knows a type. A hidden type of the base library has that of its public base class: what
+    /// <c>SHA256.Create</c> returns is an <c>Implementation</c>, and is called <c>SHA256</c>.
+    /// </summary>
+    public static string Of(Type type)
+    {
+        var known = type;
+        while (known is { IsPublic: false, IsNestedPublic: false, IsArray: false, BaseType: { } parent } && Shape.IsIn(known, "System"))
+        {
+            known = parent;
+        }
+
+        return (known == typeof(object) || known == typeof(ValueType) ? type : known).Name.Split('`')[0];
+    }
+}
