@@ -26,7 +26,7 @@ internal static class BallastDrills
         }
 
         // A snapshot that is being written has borrowed the ballast.
-        await node.BackUpAsync();
+        await node.SnapshotAsync();
         await Expect.UntilAsync(30, async () => await BallastBytesAsync(node) > StoredBatches * 1_500_000);
         node.Host.FreeDiskBytes = 0;
         var crash = StoredBatches + drill.Random.Between(1, AbsentBatches);

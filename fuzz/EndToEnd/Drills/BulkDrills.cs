@@ -21,7 +21,7 @@ internal static class BulkDrills
         {
             await PublishAsync(bulk, queue, batches: 12);
             await bulk.ConsumeAsync(queue, CancellationToken.None);
-            await node.BackUpAsync();
+            await node.SnapshotAsync();
             Expect.That(round > 0 || await ListFilesAsync(node, "*.map") is [_, ..]);
             node.BeforeStart = () => drill.Cluster.Log(DiskDamage.Apply(DrillNode.Folder, ref drill.Random));
             await node.RestartAsync();
@@ -86,16 +86,16 @@ internal static class BulkDrills
             await keys.ChangeAsync(drill.Session, range);
         }
 
-        await node.BackUpAsync();
+        await node.SnapshotAsync();
         for (var round = 0; round < 3; round++)
         {
             await keys.ChangeAsync(drill.Session, drill.Random.Between(0, BulkKeys.Ranges - 1));
-            await node.BackUpAsync();
+            await node.SnapshotAsync();
             Expect.That(round > 0 || await CountKeyPartsAsync(node) > 0);
             await keys.ChangeAsync(drill.Session, drill.Random.Between(0, BulkKeys.Ranges - 1));
             if (drill.Coin())
             {
-                await LosePowerDuringAsync(drill, node, node.BackUpAsync());
+                await LosePowerDuringAsync(drill, node, node.SnapshotAsync());
             }
             else
             {
@@ -132,12 +132,12 @@ internal static class BulkDrills
         await writing;
         var victim = drill.PickVoter();
         writing = WriteAsync();
-        await LosePowerDuringAsync(drill, victim, victim.BackUpAsync());
+        await LosePowerDuringAsync(drill, victim, victim.SnapshotAsync());
         await writing;
         await drill.SettleAsync(seconds: 90);
         foreach (var node in drill.Nodes)
         {
-            await node.BackUpAsync();
+            await node.SnapshotAsync();
             await node.RestartAsync();
             await drill.SettleAsync();
             await node.Host.RunAsync(async own => await bulk.AuditAsync(own.Session) + await keys.AuditAsync(own.Session));

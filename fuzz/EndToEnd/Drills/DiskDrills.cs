@@ -77,7 +77,7 @@ internal static class DiskDrills
         {
             if (drill.Coin())
             {
-                await node.BackUpAsync();
+                await node.SnapshotAsync();
             }
 
             node.BeforeStart = () => drill.Cluster.Log(DiskDamage.Apply(DrillNode.Folder, ref drill.Random));
@@ -101,7 +101,7 @@ internal static class DiskDrills
         await drill.StartAsync(3, groups: 3);
         foreach (var (index, node) in drill.Nodes.Index())
         {
-            await node.BackUpAsync();
+            await node.SnapshotAsync();
             node.BeforeStart = () =>
             {
                 var snapshot = Directory.GetFiles($"{DrillNode.Folder}/log", $"{index + 1:x16}-*.snapshot").Max(StringComparer.Ordinal)!;

@@ -83,8 +83,21 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 
     public async Task<bool> HasAsync(ConditionKind kind) => (await GetConditionsAsync()).Any(one => one.Kind == kind);
 
-    /// <summary>This also makes the node store snapshots.</summary>
     public Task<byte[]> BackUpAsync() => Host.RunAsync(static node => Deployment.BackUpAsync(node.Session));
+
+    /// <summary>Makes this node store a snapshot of each of its groups. A backup of several groups would take them at the leaders.</summary>
+    public Task SnapshotAsync() =>
+        Host.RunAsync(async node =>
+        {
+            var backups = node.Consensus.Backups;
+            var groups = Groups;
+            foreach (var status in groups)
+            {
+                backups.Return(await backups.OpenAsync(status.Group), status.Group);
+            }
+
+            return groups;
+        });
 
     public async Task RestartAsync(WetwareOptions? options = null)
     {

@@ -29,7 +29,7 @@ internal static class HoleDrills
         }
 
         // The puts have needed only the other two.
-        await third.BackUpAsync();
+        await third.SnapshotAsync();
         await drill.SettleAsync();
         third.Host.Kill();
         await drill.Traffic.SendAsync(drill.Session);

@@ -93,7 +93,7 @@ internal static class JoinDrills
         await drill.Session.Members.ReplaceAsync(former.Id, NodeId.None, Drill.Timeout);
         foreach (var node in drill.Nodes)
         {
-            await node.BackUpAsync();
+            await node.SnapshotAsync();
         }
 
         await Task.WhenAll(drill.Nodes.Select(static node => node.RestartAsync(node.Options with { Join = [] })));

@@ -91,7 +91,7 @@ internal static class MemberDrills
         await drill.Traffic.SendAsync(drill.Session);
         foreach (var node in drill.Nodes)
         {
-            await node.BackUpAsync();
+            await node.SnapshotAsync();
             await node.RestartAsync();
             await Expect.UntilAsync(10, node.IsReadyAsync);
         }

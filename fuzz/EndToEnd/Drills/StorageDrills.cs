@@ -87,7 +87,7 @@ internal static class StorageDrills
         await drill.SettleAsync();
         absent.Host.Kill();
         await forked.Host.RunAsync(static own => own.Session.Keys.PutAsync("precious", new byte[1].AsMemory()));
-        await forked.BackUpAsync();
+        await forked.SnapshotAsync();
         forked.Host.Kill();
         copied.LoseDisk();
         copied.BeforeStart = putBack;
