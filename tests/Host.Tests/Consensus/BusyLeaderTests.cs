@@ -34,7 +34,7 @@ public sealed class BusyLeaderTests
 
     [Theory]
     [InlineData(8, 2)]
-    [InlineData(64 << 10, Commands)]
+    [InlineData(128 << 10, Commands)]
     public void Small_commands_that_arrive_during_a_commit_share_the_next_append(int bytes, int appends)
     {
         Propose(bytes);
