@@ -89,17 +89,8 @@ internal sealed class GroupRouter : IGroupRouter
     /// <summary>Answers a request from this node's replica. The outcome is <c>Dropped</c> if another member should be asked.</summary>
     public async Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop) =>
         FindLocal(request.Group) is { } local && (IsServing(local, request) || local.MachineFor(request).IsAboutReplica(request))
-            ? await ServeAsync(local, request, default, stop).ConfigureAwait(false)
+            ? await local.MachineFor(request).ServeAsync(request, default, stop).ConfigureAwait(false)
             : Outcome.Dropped($"group {request.Group} has no leader that member {Peers.Self} knows; see 'ww group ls'");
-
-    /// <summary>A command for the queues goes straight to the log. Everything else needs its state machine's service.</summary>
-    private static ValueTask<Outcome> ServeAsync(LocalGroup local, in GroupRequest request, Recipient recipient, CancellationToken stop)
-    {
-        var service = local.MachineFor(request);
-        return request.Kind == RequestKind.Command && service == local.BuiltIn
-            ? local.Replica.ProposeAsync(request.Bytes, recipient, stop)
-            : service.ServeAsync(request, recipient, stop);
-    }
 
     /// <summary>
     /// Retries queries, and the commands that carry no client session for deduplication. A command that may have been applied is not sent
@@ -134,7 +125,7 @@ internal sealed class GroupRouter : IGroupRouter
     }
 
     private ValueTask<Outcome> AttemptAsync(GroupRequest request, Recipient recipient, CancellationToken stop) =>
-        FindHome(request) is { } home ? ServeAsync(home, request, recipient, stop) : new(LocateAndSendAsync(request, recipient, stop));
+        FindHome(request) is { } machine ? machine.ServeAsync(request, recipient, stop) : new(LocateAndSendAsync(request, recipient, stop));
 
     private async Task<Outcome> LocateAndSendAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
@@ -153,17 +144,17 @@ internal sealed class GroupRouter : IGroupRouter
             return Outcome.Dropped($"group {place.Id} is being founded");
         }
 
-        return FindHome(request) is { } home
-            ? await ServeAsync(home, request, recipient, stop).ConfigureAwait(false)
+        return FindHome(request) is { } machine
+            ? await machine.ServeAsync(request, recipient, stop).ConfigureAwait(false)
             : await _relay.PassOnAsync(place, request, stop).ConfigureAwait(false);
     }
 
-    /// <summary>This node's replica for a request; null unless it is known that no other member should be asked first.</summary>
-    private LocalGroup? FindHome(in GroupRequest request)
+    /// <summary>This node's service for a request; null unless it is known that no other member should be asked first.</summary>
+    private IGroupService? FindHome(in GroupRequest request)
     {
         if (request.Group == GroupInfo.First)
         {
-            return First;
+            return First.MachineFor(request);
         }
 
         var isInformed = _informed is { IsCompleted: true } && First.Group.Refusal is null;
@@ -175,7 +166,7 @@ internal sealed class GroupRouter : IGroupRouter
         var isPlacedHere =
             _directory.Places.GetValueOrDefault(request.Group) is { IsFounded: true } place
             && (local.Group.Topology.IsLeader || place.Wanted.Contains(Peers.Self));
-        return isPlacedHere && !local.MachineFor(request).IsDown ? local : null;
+        return isPlacedHere && local.MachineFor(request) is { IsDown: false } machine ? machine : null;
     }
 
     private bool IsServing(LocalGroup local, in GroupRequest request) =>

@@ -4,7 +4,7 @@ namespace Wetware.Host.Replication;
 
 /// <summary>This node's replica of a group, with its state machines.</summary>
 /// <param name="Replica">Replicates the commands of both.</param>
-/// <param name="BuiltIn">Serves the queries and waits of <see cref="RequestTarget.BuiltIn"/>.</param>
+/// <param name="BuiltIn">Serves <see cref="RequestTarget.BuiltIn"/>.</param>
 /// <param name="Application">
 /// Serves <see cref="RequestTarget.Application"/>; null in group 1, where such requests are malformed.
 /// </param>

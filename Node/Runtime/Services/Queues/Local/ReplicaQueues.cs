@@ -14,8 +14,8 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues.Local;
 
-/// <summary>Reads the queues and keys of one group from this node's replica. Safe for concurrent use.</summary>
-/// <param name="replica">Confirms reads.</param>
+/// <summary>The queues and keys of one group, through this node's replica. Safe for concurrent use.</summary>
+/// <param name="replica">Replicates commands, and confirms reads.</param>
 /// <param name="state">The queues.</param>
 /// <param name="repair">Replaces damaged payloads.</param>
 internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state, IPayloadRepair repair) : IGroupService
@@ -41,7 +41,11 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
 
     public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
-        Invariant.Check(request.Kind != RequestKind.Command);
+        if (request.Kind == RequestKind.Command)
+        {
+            return replica.ProposeAsync(request.Bytes, recipient, stop);
+        }
+
         if (request.Kind == RequestKind.Query && Group.Id == GroupInfo.First && recipient.Reply is { } answer)
         {
             return AnswerInPlaceAsync(request.Bytes, answer, recipient.Resumption);
