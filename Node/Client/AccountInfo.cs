@@ -5,7 +5,7 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>The account of a session (the identity that logged in), and what it may do on the node that serves the session.</summary>
-/// <param name="Peer">The peer id of the account's key; <see cref="PeerId.None"/> if the node did not say it.</param>
+/// <param name="Peer">The peer id of the account's key; <see cref="PeerId.None"/> if the node did not report it.</param>
 /// <param name="Roles">The roles in its certificate.</param>
 /// <param name="End">When its certificate expires; null without one.</param>
 /// <param name="Rule">A human-readable description of the rule that determined its rights.</param>

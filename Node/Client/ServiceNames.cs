@@ -49,7 +49,10 @@ public static class ServiceNames
     /// </summary>
     public const string Http = "http";
 
-    /// <summary>Starts and manages programs that outlive their starter. The account also needs <see cref="Processes"/>.</summary>
+    /// <summary>
+    /// Starts and manages programs that keep running after the client that started them disconnects. The account also needs
+    /// <see cref="Processes"/>.
+    /// </summary>
     public const string Detach = "detach";
 
     /// <summary>Connects to peers of the cluster through this node.</summary>

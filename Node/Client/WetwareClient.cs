@@ -11,7 +11,8 @@ namespace Wetware.Client;
 /// <summary>
 /// A connection to a cluster, through one of its nodes at a time. If that node is lost, the client continues with another one, from the
 /// given addresses or the cluster's routing table. Queue commands are repeated there, and take effect once. Other calls in progress fail as
-/// unavailable. Objects of the client on the lost node, such as its programs, end. Dispose the client to close the connection.
+/// unavailable. Whatever the client had created on the lost node, such as running programs, ends. Dispose the client to close the
+/// connection.
 /// </summary>
 public sealed class WetwareClient : IAsyncDisposable
 {
@@ -74,7 +75,7 @@ public sealed class WetwareClient : IAsyncDisposable
 
     internal SessionOwner Owner => _source.Owner;
 
-    /// <summary>Why no write can commit through this client; null if one can.</summary>
+    /// <summary>The condition that currently prevents writes through this client; null if writes can commit.</summary>
     internal HealthCondition? Outage => _source.IsAttached ? Link.Outage : new(ConditionKind.Disconnected, default, _source.Reason);
 
     /// <summary>Whether the client is disposed.</summary>
@@ -197,8 +198,8 @@ public sealed class WetwareClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// From now on, the client leaves its node only if that is lost. By default, it also leaves one without a leader, as in a slow
-    /// election, and that ends the programs that it has started.
+    /// Makes the client stay with its node unless that node is lost. By default, the client also leaves a node that knows no leader, as
+    /// during a slow election, and leaving ends the programs that the client started there.
     /// </summary>
     public void KeepNode()
     {
@@ -305,7 +306,7 @@ public sealed class WetwareClient : IAsyncDisposable
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
-                // The attempt has the linked token, and the caller expects its own.
+                // The attempt was cancelled through a linked token, but the caller expects its own token in the exception.
                 throw new OperationCanceledException(cancellationToken);
             }
         }

@@ -40,8 +40,8 @@ public sealed class WetwareSession
     public ServerId Server => _source.Current.Server;
 
     /// <summary>
-    /// The version and commit of the node, and the cluster levels (versions of the replicated behaviour) that it supports. While there is
-    /// no node, those of this library.
+    /// The version and commit of the node, and the cluster levels (versions of the replicated behaviour) that it supports. While no node is
+    /// connected, it describes this client library.
     /// </summary>
     public Protocol.Release Release => IdempotentCalls.ReleaseOf(_source.Current);
 
@@ -69,7 +69,7 @@ public sealed class WetwareSession
     /// <summary>The running programs of the node.</summary>
     public ProcessClient Processes => field ?? Keep(ref field, new(() => _source.Current.Executor));
 
-    /// <summary>The detached programs of the cluster, which outlive their starter.</summary>
+    /// <summary>The detached programs of the cluster, which keep running after the client that started them disconnects.</summary>
     public ProgramClient Programs => field ?? Keep(ref field, new(_source));
 
     /// <summary>The topics of the cluster.</summary>
@@ -87,7 +87,7 @@ public sealed class WetwareSession
     /// <summary>The members (Raft voters and learners) of the cluster.</summary>
     public MemberClient Members => field ?? Keep(ref field, new(_source));
 
-    /// <summary>What changes would do, without making them.</summary>
+    /// <summary>Previews the effects of administrative changes, without making them.</summary>
     public DryRunClient DryRun => field ?? Keep(ref field, new(_source));
 
     /// <summary>The placement groups: shards, each of which is a Raft group with its own queues and keys.</summary>
@@ -194,8 +194,8 @@ public sealed class WetwareSession
 
     /// <summary>
     /// Yields the result of a query, and then its changes, until the caller leaves the loop. A slow reader receives the difference to its
-    /// previous state, so it only misses temporary changes. The node keeps one snapshot of the routing table for each reader. With a limit,
-    /// the result is the first records at each moment.
+    /// previous state, so it only misses temporary changes. The node keeps one snapshot of the routing table for each reader. If the query
+    /// has a limit of N, the reader follows whichever records are currently the first N.
     /// </summary>
     /// <exception cref="WetwareException">The node refused the call or was lost. Thrown after the received records.</exception>
     public async IAsyncEnumerable<ClusterChanges> FollowAsync(
@@ -290,7 +290,7 @@ public sealed class WetwareSession
             cancellationToken
         );
 
-    /// <summary>Adds some of the capabilities to a message.</summary>
+    /// <summary>Writes the capabilities of the named services to an RPC message.</summary>
     /// <param name="wire">The session in the message.</param>
     /// <param name="services">Their names.</param>
     /// <exception cref="WetwareException">The session does not contain one of them.</exception>

@@ -8,5 +8,5 @@ namespace Wetware.Client;
 /// <param name="Peer">The peer.</param>
 /// <param name="Certificate">Its best known certificate, of any issuer; null if none is known.</param>
 /// <param name="IsNode">Whether it is a member or another running node.</param>
-/// <param name="Addresses">Where such a node listens.</param>
+/// <param name="Addresses">The addresses at which the peer listens, if it is a node.</param>
 internal sealed record CertificateHolder(PeerId Peer, MembershipCertificate? Certificate, bool IsNode, IReadOnlyList<Multiaddr> Addresses);

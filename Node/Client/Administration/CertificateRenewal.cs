@@ -58,7 +58,7 @@ internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
     /// <summary>
     /// Lists the nodes, and the clients that the cluster has seen. A malicious node can list any peer, so the caller must check the list.
     /// </summary>
-    /// <exception cref="WetwareException">The node does not answer, or its release cannot renew.</exception>
+    /// <exception cref="WetwareException">The node does not answer, or its release does not support certificate renewal.</exception>
     public Task<List<CertificateHolder>> ListAsync(CancellationToken cancellationToken) =>
         AskAsync(
             _entry.Address,

@@ -95,7 +95,9 @@ public sealed class DryRunClient
         return new([Loss($"crawl {id}", $"crawl {id} {ends}is deleted with {crawl.Results} results")]);
     }
 
-    /// <summary>Assesses <see cref="MachineClient.RemoveAsync"/>. The removal of a former name has no effects.</summary>
+    /// <summary>
+    /// Assesses <see cref="MachineClient.RemoveAsync"/>. Removing only the former name of a renamed machine reports no effects.
+    /// </summary>
     public async Task<Assessment> RemoveMachineAsync(string name, CancellationToken cancellationToken = default) =>
         OfMachine(
             name,

@@ -59,8 +59,8 @@ public sealed class GroupClient
     }
 
     /// <summary>
-    /// Moves queues of a group to a new one, with their messages, leases and readers. Clients wait for a moment, and follow them. Keys
-    /// stay. Afterwards, a transaction cannot have leases or keys of both groups.
+    /// Moves queues of a group to a new one, with their messages, leases and readers. Clients wait briefly, and then use the queues in the
+    /// new group. Keys stay in the old group. Afterwards, a transaction cannot have leases or keys of both groups.
     /// </summary>
     /// <param name="group">The group.</param>
     /// <param name="options">Which queues move.</param>
@@ -163,9 +163,9 @@ public sealed class GroupClient
     }
 
     /// <summary>
-    /// Continues a group that has lost its majority for good, from its best remaining replica, while the other groups serve. Writes that
-    /// this replica never received are lost, and their offsets are given out again. The lost members must be stopped. Needs cluster level 5
-    /// (the version of the replicated behaviour).
+    /// Recovers a group that has permanently lost its majority, from its best remaining replica, while the other groups keep serving.
+    /// Writes that this replica never received are lost, and their offsets are given out again. The lost members must be stopped. Needs
+    /// cluster level 5 (the version of the replicated behaviour).
     /// </summary>
     /// <param name="group">Any group except the first one.</param>
     /// <param name="timeout">The longest time to wait.</param>
@@ -174,7 +174,7 @@ public sealed class GroupClient
     public Task<NodeId> RecoverAsync(GroupId group, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         ContinueAsync(group, drops: false, isDry: false, timeout, cancellationToken);
 
-    /// <summary>Gives up all queues, keys and machine state of a group that has lost its majority. It continues empty.</summary>
+    /// <summary>Discards all queues, keys and state machine data of a group that has lost its majority. The group restarts empty.</summary>
     /// <inheritdoc cref="RecoverAsync" path="/param|/returns"/>
     public Task<NodeId> DropAsync(GroupId group, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         ContinueAsync(group, drops: true, isDry: false, timeout, cancellationToken);

@@ -37,7 +37,7 @@ public sealed class MemberClient
     /// </summary>
     public MemberClient Forced => new(_source, isForced: true);
 
-    /// <summary>All members. Without a leader, the data is that of the queried node.</summary>
+    /// <summary>Lists all members. If there is no leader, the list is the queried node's own view.</summary>
     public Task<IReadOnlyList<MemberStatus>> ListAsync(CancellationToken cancellationToken = default) =>
         AskAsync(
             async members =>

@@ -12,7 +12,7 @@ public sealed record SplitOptions
     /// <summary>The voters of the new group: 3 or 5.</summary>
     public int Replicas { get; init; } = 3;
 
-    /// <summary>Whether only to say what would move.</summary>
+    /// <summary>Whether to report which queues would move, without moving them.</summary>
     public bool IsDryRun { get; init; }
 
     /// <summary>Called with the percentage of the data that has been copied.</summary>

@@ -49,7 +49,7 @@ public sealed class AnchorClient
             cancellationToken
         );
 
-    /// <summary>Stores bytes in an anchor. Returns false if it has a value that must not be overwritten.</summary>
+    /// <summary>Stores bytes in an anchor. Returns false if the anchor already has a value and <c>overwrite</c> is false.</summary>
     public Task<bool> StoreAsync(
         string path,
         ReadOnlyMemory<byte> data,
@@ -57,14 +57,14 @@ public sealed class AnchorClient
         CancellationToken cancellationToken = default
     ) => StoreAsync(path, wire => wire.SetData(data.Span), overwrite, cancellationToken);
 
-    /// <summary>Stores a program in an anchor. Returns false if it has a value that must not be overwritten.</summary>
+    /// <summary>Stores a program in an anchor. Returns false if the anchor already has a value and <c>overwrite</c> is false.</summary>
     public Task<bool> StoreAsync(string path, RemoteProcess process, bool overwrite = false, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(process);
         return StoreAsync(path, process.Write, overwrite, cancellationToken);
     }
 
-    /// <summary>Stores a channel in an anchor. Returns false if it has a value that must not be overwritten.</summary>
+    /// <summary>Stores a channel in an anchor. Returns false if the anchor already has a value and <c>overwrite</c> is false.</summary>
     public Task<bool> StoreAsync(string path, RemoteChannel channel, bool overwrite = false, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(channel);

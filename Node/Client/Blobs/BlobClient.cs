@@ -19,7 +19,7 @@ public sealed class BlobClient
     internal BlobClient(ISessionSource source, Action<long, long>? progress = null) => (_source, _progress) = (source, progress);
 
     /// <summary>Returns a client whose transfers report their progress.</summary>
-    /// <param name="progress">Called for each block in order, with the bytes so far and their total; 0 if that is unknown.</param>
+    /// <param name="progress">Called for each block in order, with the bytes so far and the total size, which is 0 if unknown.</param>
     public BlobClient WithProgress(Action<long, long> progress) => new(_source, progress);
 
     /// <summary>
@@ -50,7 +50,7 @@ public sealed class BlobClient
     public Task GetAsync(Cid blob, Stream destination, CancellationToken cancellationToken = default) =>
         BlobTree.ReadAsync(blob, (cid, _, _) => BlockAsync(cid, blob, cancellationToken), destination, _progress, cancellationToken);
 
-    /// <summary>Makes a file equal to a blob. Blocks that the file already has, as after an interruption, are not fetched.</summary>
+    /// <summary>Downloads a blob to a file. Blocks that the file already has, as after an interruption, are not fetched.</summary>
     public async Task DownloadAsync(Cid blob, string path, CancellationToken cancellationToken = default)
     {
         var top = await BlockAsync(blob, blob, cancellationToken).ConfigureAwait(false);

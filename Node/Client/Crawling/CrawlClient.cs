@@ -65,7 +65,7 @@ public sealed class CrawlClient
         }
         catch
         {
-            // If this fails too, the cluster ends the crawl after a while.
+            // Delete the incomplete crawl. If the deletion fails too, the cluster ends the crawl after a while.
             using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(3));
             await DeleteAsync(id, limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;

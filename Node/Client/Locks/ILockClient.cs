@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>What handlers need of a <see cref="LockClient"/>, so that their tests can replace it.</summary>
+/// <summary>The operations of a <see cref="LockClient"/> that application code uses, as an interface that tests can mock.</summary>
 public interface ILockClient
 {
     /// <inheritdoc cref="LockClient.AcquireAsync"/>

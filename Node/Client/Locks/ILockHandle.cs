@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>What handlers need of a <see cref="LockHandle"/>, so that their tests can replace it.</summary>
+/// <summary>The members of a <see cref="LockHandle"/> that application code uses, as an interface that tests can mock.</summary>
 public interface ILockHandle : IAsyncDisposable
 {
     /// <inheritdoc cref="LockHandle.Lease"/>

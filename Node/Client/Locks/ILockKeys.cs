@@ -18,7 +18,7 @@ internal interface ILockKeys
     /// <summary>Executes a command, and stores the reply in the command.</summary>
     ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken);
 
-    /// <summary>Answers an encoded query. The answer can lie in the memory of <paramref name="answer"/>.</summary>
+    /// <summary>Answers an encoded query. The returned memory may point into <paramref name="answer"/>.</summary>
     ValueTask<ReadOnlyMemory<byte>> QueryAsync(GroupId group, ReadOnlyMemory<byte> query, PooledBuffer answer, CancellationToken stop);
 
     /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>

@@ -18,7 +18,7 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
     /// <summary>Whether the result is that of an earlier attempt.</summary>
     public bool IsReplayed { get; private set; }
 
-    /// <summary>Returns null if others keep the lock for longer than the wait.</summary>
+    /// <summary>Acquires the lease. Returns null if the lock is not granted within <paramref name="wait"/>.</summary>
     /// <param name="wait">How long to wait for others.</param>
     /// <param name="options">The options. The owner can differ between attempts.</param>
     /// <param name="willRepeat">
@@ -117,7 +117,9 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
         return null;
     }
 
-    /// <summary>Removes a ticket, unless another attempt has renewed it. Returns the result if one has recorded it.</summary>
+    /// <summary>
+    /// Removes a ticket, unless another attempt has renewed it. Returns the lease if an attempt has acquired the lock; otherwise null.
+    /// </summary>
     private async Task<LockLease?> WithdrawAsync(Idempotency request, TicketKeeper keeper)
     {
         var (isInDoubt, ticket) = (keeper.IsInDoubt, keeper.Ticket);

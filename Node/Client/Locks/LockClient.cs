@@ -31,12 +31,12 @@ public sealed class LockClient : ILockClient
     public Task<LockHandle> AcquireAsync(string name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
         TryAcquireAsync(name, Timeout.InfiniteTimeSpan, options, cancellationToken)!;
 
-    /// <summary>Acquires a lock, unless others keep it for longer than a time.</summary>
+    /// <summary>Acquires a lock, waiting at most <paramref name="wait"/> for other holders to release it.</summary>
     /// <param name="name">1 to 512 bytes of UTF-8.</param>
     /// <param name="wait">How long to wait for others: from zero to 49 days, or infinite.</param>
     /// <param name="options">The time to live, and the number of permits; the defaults if null.</param>
     /// <param name="cancellationToken">Stops waiting. It does not release the acquired lock.</param>
-    /// <returns>Null if the time is over. Otherwise, dispose it to release the lock.</returns>
+    /// <returns>Null if the wait timed out. Otherwise, dispose it to release the lock.</returns>
     /// <exception cref="WetwareException">An option is invalid, the policy denies the lock, or no quorum answered within the wait and <see cref="LockOptions.Timeout"/>.</exception>
     public Task<LockHandle?> TryAcquireAsync(
         string name,
@@ -49,7 +49,7 @@ public sealed class LockClient : ILockClient
     /// Acquires a lock that is not renewed automatically, for a caller outside this process, such as an HTTP client. The time to live
     /// starts when the lock is granted. Any client can then call <see cref="RenewAsync"/> and <see cref="ReleaseAsync"/>.
     /// </summary>
-    /// <returns>Null if the time is over.</returns>
+    /// <returns>Null if the wait timed out.</returns>
     /// <inheritdoc cref="TryAcquireAsync" path="/param|/exception"/>
     public async Task<LockLease?> TryLeaseAsync(
         string name,
@@ -76,7 +76,9 @@ public sealed class LockClient : ILockClient
         }
     }
 
-    /// <summary>Starts the time to live of a lease again. The caller must count it from before this call.</summary>
+    /// <summary>
+    /// Renews a lease, which restarts its time to live. To be safe, measure the new expiry from the moment before this call.
+    /// </summary>
     /// <param name="name">The name of the lock.</param>
     /// <param name="id">The <see cref="LockLease.Id"/>.</param>
     /// <param name="cancellationToken">Stops waiting. The lease may have been renewed.</param>

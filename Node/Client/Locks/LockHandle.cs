@@ -15,8 +15,8 @@ public sealed class LockHandle : ILockHandle
     public LockLease Lease => Keeper.Ticket.Lease;
 
     /// <summary>
-    /// Greater than that of each earlier holder, and the same after a renewal. Send it with each write to another system, which must refuse
-    /// a smaller token than one that it has seen.
+    /// A number that is greater than the token of every earlier holder, and does not change on renewal. Send it with each write to another
+    /// system. That system must refuse a token that is smaller than the highest it has seen.
     /// </summary>
     public ulong FencingToken => Lease.FencingToken;
 
@@ -27,7 +27,10 @@ public sealed class LockHandle : ILockHandle
     /// </summary>
     public CancellationToken Lost => Keeper.Ended;
 
-    /// <summary>Whether the lock is neither released nor lost. It reads the clock, so it is right at once after a pause.</summary>
+    /// <summary>
+    /// Whether the lock is neither released nor lost. It reads the clock, so it is accurate immediately after a process pause, before any
+    /// timer has fired.
+    /// </summary>
     public bool IsHeld => Keeper.IsAlive;
 
     /// <summary>Why the last renewal has failed; null if it has not.</summary>

@@ -9,19 +9,19 @@ internal static class LockLimits
     /// </summary>
     public const int NameBytesMax = 512;
 
-    /// <summary>Bytes of UTF-8 in the description of an owner. Each renewal writes it again.</summary>
+    /// <summary>The maximum UTF-8 bytes in the description of a lock's owner. It is small because each renewal writes it again.</summary>
     public const int OwnerBytesMax = 1024;
 
     /// <summary>
-    /// How often a transaction is sent again because a renewal has changed the revision of a lock that it requires. Then it fails without
-    /// effect.
+    /// The maximum number of times that a transaction is resent because a renewal changed the revision of a lock that it requires. Beyond
+    /// it, the transaction fails without effect.
     /// </summary>
     public const int ConditionRetriesMax = 32;
 
     /// <summary>The shortest time to live. With less, a single slow commit would end the lock.</summary>
     public static TimeSpan TimeToLiveMin => TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest time to live. With more, nobody would wait for the lock of a dead holder.</summary>
+    /// <summary>The longest time to live. A crashed holder blocks the lock for this long, so a longer time would be useless.</summary>
     public static TimeSpan TimeToLiveMax => TimeSpan.FromDays(1);
 
     /// <summary>The longest finite wait, which a timer still supports.</summary>

@@ -30,7 +30,8 @@ public sealed record LockOptions
     public string Owner { get; init; } = string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}:{Environment.ProcessId}");
 
     /// <summary>
-    /// How long an attempt with a finite wait goes on after that wait, if the cluster does not answer: up to an hour, by default 5 seconds.
+    /// The extra time that an attempt with a finite wait allows for the cluster to answer, on top of that wait. At most an hour, by default
+    /// 5 seconds.
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -15,14 +15,15 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     private bool _isAdding;
 
     /// <summary>
-    /// Created only by a removal that must wait for the new ticket. The two sides each write their own field with a memory fence
-    /// and then read the other's, so at least one sees the other.
+    /// Signals that the command that creates a ticket has ended. It is allocated only when a removal must wait for that command. The
+    /// removal sets this field and then reads <c>_isAdding</c>; the creator clears <c>_isAdding</c> and then reads this field. Both use a
+    /// memory fence, so the signal cannot be missed.
     /// </summary>
     private TaskCompletionSource? _added;
 
     public TicketStore Store => store;
 
-    /// <summary>Returns the keeper of a ticket that holds the lock; null if the wait is over first.</summary>
+    /// <summary>Waits for the lock, and returns the object that keeps renewing the granted ticket; null if the wait timed out.</summary>
     /// <param name="options">The options of the ticket. Each attempt gives it a new id.</param>
     /// <param name="wait">How long to wait for others.</param>
     /// <param name="cancellationToken">Stops waiting, and gives up the place in the queue.</param>
@@ -105,7 +106,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     /// Removes a ticket, but waits only briefly for the answer. The removal continues in the background until the ticket has expired.
     /// </summary>
     /// <param name="id">The ticket.</param>
-    /// <param name="timeToLive">When it expires.</param>
+    /// <param name="timeToLive">The ticket's time to live, after which a removal is pointless.</param>
     /// <param name="stop">Ends the wait, and not the attempt.</param>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask WithdrawAsync(string id, TimeSpan timeToLive, CancellationToken stop)
@@ -124,7 +125,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     /// <summary>Returns false if the wait is over or the ticket is lost.</summary>
     public async Task<bool> AwaitGrantAsync(TicketKeeper keeper, CancellationToken timeout, CancellationToken cancellationToken)
     {
-        // The timeout does not apply to the list, so that a free lock is acquired without any wait.
+        // The timeout does not apply to listing the tickets, so a free lock is acquired even with a wait of zero.
         using var alive = CancellationTokenSource.CreateLinkedTokenSource(keeper.Ended, cancellationToken);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(alive.Token, timeout);
         var (own, retry) = (keeper.Ticket, new Retry(LockLimits.RetryDelay, time));
@@ -168,8 +169,8 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     }
 
     /// <summary>
-    /// Waits until a permit may be free. A node that can filter ends the watch at that moment. Any other node sends all changes;
-    /// then the wait ends when one of the nearest predecessors is removed, since no grant is possible before that.
+    /// Waits until a permit may be free. A node that supports filtered watches ends the watch at that moment. Any other node sends all
+    /// changes; then the wait ends when one of the nearest predecessors is removed, since no grant is possible before that.
     /// </summary>
     private async Task AwaitTurnAsync(Ticket own, Dictionary<string, Ticket> nearest, ulong from, CancellationToken stop)
     {
@@ -180,7 +181,9 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
             .ConfigureAwait(false);
     }
 
-    /// <summary>Returns false if the tickets must be listed again.</summary>
+    /// <summary>
+    /// Watches the removal of earlier tickets. Returns true if the lock is granted, and false if the tickets must be listed again.
+    /// </summary>
     private async Task<bool> AwaitRemovalsAsync(Ticket own, Dictionary<string, Ticket> before, ulong from, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();

@@ -13,8 +13,8 @@ namespace Wetware.Client;
 /// of the key. Clients of all releases share this format.
 /// </summary>
 /// <remarks>
-/// Invariant: a ticket that is gone never returns, because each renewal expects a revision. So the tickets before another one only get
-/// fewer, and one that holds the lock does so for as long as it exists.
+/// Invariant: a ticket that is gone never returns, because each renewal expects a revision. So the number of tickets ahead of a given
+/// ticket can only fall, and a ticket that holds the lock keeps it for as long as the ticket exists.
 /// </remarks>
 /// <param name="Lease">The public view of the ticket.</param>
 /// <param name="Permits">The most concurrent holders that this ticket allows, including itself.</param>
@@ -65,7 +65,9 @@ internal sealed record Ticket(LockLease Lease, int Permits, ulong Revision)
     /// <exception cref="WetwareException">The name is too long, or the id is malformed.</exception>
     public static string KeyOf(string name, string id) => PrefixOf(name) + RequireId(id);
 
-    /// <summary>The key for a valid name, in a buffer that the caller returns.</summary>
+    /// <summary>
+    /// Encodes a ticket's key into a pooled buffer, which the caller must return to the pool. The name must already be validated.
+    /// </summary>
     /// <exception cref="WetwareException">The id is malformed.</exception>
     public static PooledBuffer EncodeKey(string name, string id)
     {

@@ -6,8 +6,8 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Renews a ticket (the key that stands for a holder or waiter of a lock) until it is released or lost. Invariant: <see cref="Ended"/> is
-/// cancelled before the ticket can expire. The cluster counts the time to live from the commit of a renewal, and this counts four fifths of
-/// it from before the renewal was sent. Safe for concurrent use.
+/// cancelled before the ticket can expire. The cluster counts the time to live from the commit of a renewal, while this class gives the
+/// ticket up after four fifths of that time, counted from before the renewal was sent. Safe for concurrent use.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "Users keep its token after the end, and it has no timer or wait handle.")]
 internal sealed class TicketKeeper
@@ -89,7 +89,7 @@ internal sealed class TicketKeeper
         await _ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Tries one renewal. It ends the keeper if the ticket is gone.</summary>
+    /// <summary>Tries one renewal. If the ticket is gone, <c>Ended</c> is cancelled.</summary>
     /// <returns>Whether the ticket was renewed.</returns>
     public async Task<bool> RenewAsync()
     {

@@ -37,7 +37,7 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         return new(new(Name, id, revision, options.Owner, options.TimeToLive, group), options.Permits, revision);
     }
 
-    /// <summary>Whether a ticket is known to be the only one. It reads a single key, and allocates nothing.</summary>
+    /// <summary>Whether this is known to be the lock's only ticket. The check reads a single key, and allocates nothing.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<bool> IsOnlyAsync(string id, CancellationToken cancellationToken)
     {
@@ -62,7 +62,7 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
     /// <summary>Starts the time to live of a ticket again. Returns null if the ticket is gone.</summary>
     public async Task<Ticket?> RenewAsync(Ticket? ticket, CancellationToken cancellationToken)
     {
-        // Each further round means that another renewal has succeeded, such as an earlier one whose reply was lost.
+        // The loop repeats only if another renewal has changed the revision, such as an earlier attempt whose reply was lost.
         while (ticket is not null)
         {
             if (await TryWriteAsync(ticket, cancellationToken).ConfigureAwait(false) is { } renewed)

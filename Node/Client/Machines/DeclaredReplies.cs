@@ -1,6 +1,8 @@
 namespace Wetware.Client;
 
-/// <summary>The checks of an <see cref="IReturns{TResult}"/> that the compiler cannot make.</summary>
+/// <summary>
+/// Run-time type checks for a request that declares its reply type with <see cref="IReturns{TResult}"/>, and for its reply.
+/// </summary>
 internal static class DeclaredReplies
 {
     public static TRequest Request<TRequest>(object request)

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Wetware.Client;
 
-/// <summary>What handlers need of a <see cref="MachineClient"/>, so that their tests can replace it.</summary>
+/// <summary>The operations of a <see cref="MachineClient"/> that application code uses, as an interface that tests can mock.</summary>
 [SuppressMessage("Naming", "CA1716", Justification = "The methods have the names of those of the class.")]
 public interface IMachineClient
 {

@@ -1,6 +1,9 @@
 namespace Wetware.Client;
 
-/// <summary>What handlers need of a <see cref="RemoteMachine"/>. It takes no spans, which mocking libraries cannot pass.</summary>
+/// <summary>
+/// The operations of a <see cref="RemoteMachine"/> that application code uses, as an interface that tests can mock. It takes no spans,
+/// which mocking libraries cannot pass.
+/// </summary>
 public interface IRemoteMachine
 {
     /// <inheritdoc cref="RemoteMachine.ExecuteAsync(ReadOnlySpan{byte}, string, CancellationToken)"/>

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Wetware.Client;
 
-/// <summary>An <see cref="IReturns{TResult}"/> of any type.</summary>
+/// <summary>The non-generic base of <see cref="IReturns{TResult}"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IReturns
 {

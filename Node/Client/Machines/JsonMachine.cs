@@ -83,12 +83,12 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     /// <summary>Applies a committed command, and returns its reply. It must be deterministic.</summary>
     protected abstract TReply Apply(TCommand command);
 
-    /// <summary>Called through the log, once the time of a timer has come.</summary>
+    /// <summary>Called when a timer is due. The firing is a log entry, so all replicas run it at the same point.</summary>
     protected virtual void OnTimer(string timer) { }
 
     /// <summary>
-    /// Called through the log when the replicas switch from version <paramref name="former"/>, which is 0 at first, to the version in the
-    /// context.
+    /// Called for the log entry at which the replicas switch from version <paramref name="former"/>, which is 0 at first, to the version in
+    /// the context.
     /// </summary>
     protected virtual void OnVersion(int former) { }
 
@@ -103,7 +103,7 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     protected void Publish<T>(string queue, T value, PublishOptions options = default) =>
         Context.Publish(queue, value, new JsonPayloadSerializer<T>(Json.Types.TypeOf<T>()), options);
 
-    /// <summary>Gives the machine a context until its disposal.</summary>
+    /// <summary>A scope that sets the machine's context while one log entry is applied, and clears it on disposal.</summary>
     private readonly ref struct Entry
     {
         private readonly JsonMachine<TState, TCommand, TQuery, TReply> _machine;

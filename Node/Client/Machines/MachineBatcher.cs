@@ -9,7 +9,7 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineCall, MachineStatus>(new())
 {
-    /// <summary>Bytes of commands in a batch, unless it has only one.</summary>
+    /// <summary>The maximum total bytes of the commands in a batch. A single command may exceed it.</summary>
     private const int BytesMax = 256 << 10;
 
     protected override int SizeOf(MachineCall request) => MachineRequest.ItemBytes + request.Body.Length;

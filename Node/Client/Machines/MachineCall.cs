@@ -45,7 +45,7 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
         return call;
     }
 
-    /// <summary>Writes a value as its body.</summary>
+    /// <summary>Serializes a value as the body of this request.</summary>
     public void Write<T>(IPayloadSerializer<T> serializer, T value) => serializer.Serialize(value, _bytes);
 
     /// <summary>Adds a command to a batch.</summary>

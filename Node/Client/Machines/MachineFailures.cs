@@ -5,7 +5,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
 
-/// <summary>The exceptions for the replies of one machine.</summary>
+/// <summary>Converts the error replies of one state machine to exceptions.</summary>
 internal sealed class MachineFailures(string name)
 {
     /// <summary>Explains a status other than Ok.</summary>

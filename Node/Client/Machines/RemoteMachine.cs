@@ -160,7 +160,9 @@ public sealed class RemoteMachine : IRemoteMachine
         return BinaryPrimitives.ReadUInt64LittleEndian(await AskAsync(_link, call, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Executes a command under a given session and number. Whoever repeats that gets the first reply.</summary>
+    /// <summary>
+    /// Executes a command under a given session and number. A repeat with the same session and number gets the original reply.
+    /// </summary>
     internal async Task<(MachineStatus Status, byte[] Reply)> ExecuteAtAsync(
         ulong session,
         ulong number,

@@ -8,7 +8,7 @@ public sealed class VersionedSerializer<T> : IVersionedSerializer<T>
     private readonly Func<T, int> _versionOf;
     private readonly IPayloadSerializer<T>[] _formats;
 
-    /// <summary>Makes a serializer from those of the versions.</summary>
+    /// <summary>Creates a serializer that delegates to one serializer for each version.</summary>
     /// <param name="versionOf">Returns the first version of the machine that understands a command, from 1.</param>
     /// <param name="formats">The serializers of version 1, 2 and so on. The last one also serves all later versions.</param>
     public VersionedSerializer(Func<T, int> versionOf, params IEnumerable<IPayloadSerializer<T>> formats)

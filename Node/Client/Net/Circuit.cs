@@ -15,7 +15,7 @@ internal sealed class Circuit : SequentialStream
     /// <summary>The number of received bytes that can wait to be read. Beyond it, the relay waits, and the peer too.</summary>
     private const int BufferedBytesMax = 256 << 10;
 
-    /// <summary>The number of bytes in one call to the relay.</summary>
+    /// <summary>The maximum number of bytes in one call to the relay.</summary>
     private const int ChunkBytesMax = 64 << 10;
 
     private readonly Stream _incoming;

@@ -87,7 +87,7 @@ internal static class Endpoints
             }
             else if (protocol == MultiaddrProtocol.P2pCircuit || (protocol != MultiaddrProtocol.P2p && found is null))
             {
-                // The part before a circuit is the address of the relay, not of the peer.
+                // In a relayed address, the part before /p2p-circuit is the address of the relay, not of the peer.
                 return null;
             }
         }
@@ -95,7 +95,9 @@ internal static class Endpoints
         return found;
     }
 
-    /// <summary>Whether two lists have the same end points, and at least one. Addresses behind a relay have none.</summary>
+    /// <summary>
+    /// Whether two lists resolve to the same non-empty set of end points. Relayed addresses have no end point, and are ignored.
+    /// </summary>
     public static bool AreSame(IEnumerable<Multiaddr> one, IEnumerable<Multiaddr> other) =>
         one.Select(ToEndPoint).OfType<EndPoint>().ToHashSet() is { Count: > 0 } points
         && points.SetEquals(other.Select(ToEndPoint).OfType<EndPoint>());

@@ -7,7 +7,7 @@ namespace Wetware.Client.Net;
 /// <summary>Secures a new connection before it is used. Safe for concurrent use.</summary>
 internal interface IConnectionSecurity : IDisposable
 {
-    /// <summary>Dials.</summary>
+    /// <summary>Connects to a peer, and secures the connection.</summary>
     /// <param name="endPoint">The address of the peer.</param>
     /// <param name="expected">The peer that must answer; <see cref="PeerId.None"/> for any.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

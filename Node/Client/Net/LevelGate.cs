@@ -13,14 +13,16 @@ internal sealed class LevelGate(Release own)
 
     public Release Own => own;
 
-    /// <summary>The level that other nodes must support: that of the data folder, which is never below that of the cluster.</summary>
+    /// <summary>
+    /// The cluster level that other nodes must support. It is the level of this node's data folder, which is never below the cluster's.
+    /// </summary>
     public int Level
     {
         get => _level;
         set => _level = value;
     }
 
-    /// <summary>Why a node of a release cannot be in one cluster with this one; null if it can.</summary>
+    /// <summary>Returns why a node that runs <paramref name="other"/> cannot share a cluster with this node; null if it can.</summary>
     public string? Refuse(Release other) =>
         other.LevelMax < Level
             ? $"the cluster is at level {Level}, and Wetware {other} supports levels up to {other.LevelMax}; "

@@ -4,7 +4,7 @@ using Wetware.Rpc.Transport;
 
 namespace Wetware.Client.Net;
 
-/// <summary>BouncyCastle's TLS. It resumes no sessions.</summary>
+/// <summary>TLS implemented by BouncyCastle, without session resumption.</summary>
 /// <param name="certificate">The certificate of this side in DER.</param>
 /// <param name="key">The certificate's key, from the managed provider; owned.</param>
 internal sealed class ManagedTls(byte[] certificate, P256Key key) : ITlsProvider
@@ -50,7 +50,7 @@ internal sealed class ManagedTls(byte[] certificate, P256Key key) : ITlsProvider
 
     private async Task AuthenticateAsync(ManagedTlsStream stream, PeerCheck check, CancellationToken cancellationToken)
     {
-        // The certificate is judged after the handshake, which proves that the other side has its key.
+        // The certificate is validated after the handshake, which proves that the other side has its key.
         var handshake = new Handshake(certificate, key, check.Protocol);
         await stream.AuthenticateAsync(handshake, cancellationToken).ConfigureAwait(false);
         _ = check.IsBelieved(handshake.PeerCertificates.FirstOrDefault([]), hasOthers: handshake.PeerCertificates.Count > 1);

@@ -9,7 +9,7 @@ namespace Wetware.Client.Net;
 /// <param name="Leader">The leader that the node knows.</param>
 /// <param name="Leads">Whether the node itself is the leader.</param>
 /// <param name="LeadsOthers">Whether the node leads a placement group (a shard) other than group 1.</param>
-/// <param name="Clusters">The id of its cluster, then those of the clusters from which that was recovered.</param>
+/// <param name="Clusters">The id of the node's cluster, followed by the ids of the earlier clusters from which it was recovered.</param>
 /// <param name="Nodes">Some nodes of its cluster.</param>
 internal sealed record NodeDirections(
     NodeId Leader,
@@ -62,6 +62,6 @@ internal sealed record NodeDirections(
         }
     }
 
-    /// <summary>Whether the cluster of this node was recovered from that of another, and continues instead of it.</summary>
+    /// <summary>Whether this node's cluster was recovered from the cluster of <paramref name="other"/>, and so replaces it.</summary>
     public bool Supersedes(NodeDirections other) => other.Clusters is [var id, ..] && Clusters.IndexOf(id) > 0;
 }

@@ -14,7 +14,7 @@ internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertif
     /// <summary>The application protocol.</summary>
     public byte[] Protocol => protocol;
 
-    /// <summary>Whether the handshake ended without that protocol.</summary>
+    /// <summary>Whether the handshake ended without agreeing on the expected application protocol.</summary>
     public bool HasOtherProtocol { get; private set; }
 
     /// <summary>The peer, after its identity has been proved.</summary>

@@ -120,7 +120,7 @@ internal sealed class RemoteNode : IAsyncDisposable
         }
         catch (RpcException failure) when (failure.Type == RpcErrorType.Disconnected)
         {
-            // In TLS 1.3 a client learns of the other side's verdict only after its own handshake.
+            // In TLS 1.3, a client learns that the server has rejected its certificate only after the client's handshake has completed.
             throw new WetwareException(
                 FailureReason.Unavailable,
                 $"{address} ended the connection: {failure.Message} ({GuessRefusal(dialer)})",
@@ -158,7 +158,9 @@ internal sealed class RemoteNode : IAsyncDisposable
         return HeldSession.From((await answer.ConfigureAwait(false)).Session);
     }
 
-    /// <summary>Shows a renewed certificate to the node, which would end the connection when the earlier one expires.</summary>
+    /// <summary>
+    /// Shows a renewed certificate to the node, which would otherwise end the connection when the old certificate expires.
+    /// </summary>
     /// <exception cref="RpcException">The node refused or was lost.</exception>
     public async Task FollowRenewalAsync(CancellationToken cancellationToken)
     {
@@ -281,7 +283,7 @@ internal sealed class RemoteNode : IAsyncDisposable
         }
         catch (RpcException failure) when (connection?.CloseReason is { Kind: CloseKind.Silent })
         {
-            // A frozen node has refused nothing, and may answer later.
+            // Report a timeout, not a refusal: the node may only be frozen, and answer a later attempt.
             throw new UnansweredException($"{address} did not answer within {s_silenceMax.TotalSeconds:0.#} s", failure);
         }
         catch (RpcException failure) when (dialer.Security is PlainSecurity && !signer.Other.IsNone)

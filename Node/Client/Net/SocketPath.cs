@@ -5,11 +5,13 @@ namespace Wetware.Client.Net;
 /// <summary>The path of a Unix socket. In an address it starts with a slash, also before a drive: <c>/unix/C:/run/ww</c>.</summary>
 internal static class SocketPath
 {
-    /// <summary>Why <see cref="ToEndPoint"/> returns null.</summary>
+    /// <summary>The error message for a path for which <see cref="ToEndPoint"/> returns null.</summary>
     public static string Refusal =>
         Socket.OSSupportsUnixDomainSockets ? "the path of a socket can have about 100 bytes" : "this system has no Unix sockets";
 
-    /// <summary>Null if this system cannot use the path, which may come from a peer on another system.</summary>
+    /// <summary>
+    /// Converts a path to an end point. Returns null if this system cannot use the path, which may come from a peer on another system.
+    /// </summary>
     public static UnixDomainSocketEndPoint? ToEndPoint(string inAddress)
     {
         try

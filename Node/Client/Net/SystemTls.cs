@@ -17,7 +17,9 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
         offline: true
     );
 
-    /// <summary>Whether <see cref="SslStream"/> has TLS 1.3 for both sides. On Windows, it begins with Server 2022.</summary>
+    /// <summary>
+    /// Whether <see cref="SslStream"/> supports TLS 1.3 as client and server. On Windows, that needs Server 2022 or later.
+    /// </summary>
     public static bool IsSupported =>
         !OperatingSystem.IsMacOS() && (!OperatingSystem.IsWindows() || OperatingSystem.IsWindowsVersionAtLeast(10, 0, 20348));
 
@@ -107,8 +109,8 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
         };
 
     /// <summary>
-    /// The server name, under which the platform keeps a session. It is sent in the clear, so it names no peer. It depends on this side's
-    /// certificate, so a session never continues under another one.
+    /// The server name (SNI), which the platform uses as the key of its TLS session cache. It is sent in the clear, so it is a hash that
+    /// reveals no peer. The hash includes this side's certificate, so a session is never resumed after the certificate has changed.
     /// </summary>
     private string SessionName(string address) =>
         Convert.ToHexStringLower(HMACSHA256.HashData(Certificate, Encoding.UTF8.GetBytes(address)).AsSpan(0, 16)) + ".invalid";

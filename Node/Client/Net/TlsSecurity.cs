@@ -122,7 +122,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
             cause = inner;
         }
 
-        // The alert has a number (RFC 7301, 120) and, depending on the library's version, a name.
+        // The TLS alert no_application_protocol appears as its number (120, RFC 7301) or its name, depending on the library's version.
         var text = cause.Message.ReplaceLineEndings(" ");
         return
             check.HasOtherProtocol

@@ -21,7 +21,7 @@ public sealed class ProcessClient
     /// </summary>
     private const int LargeBytes = 8 << 20;
 
-    /// <summary>How often large bytecode is sent if the node answers that it is overloaded.</summary>
+    /// <summary>The maximum number of attempts to send large bytecode to a node that answers that it is overloaded.</summary>
     private const int AttemptsMax = 5;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
@@ -194,7 +194,7 @@ public sealed class ProcessClient
                 }
                 catch (RpcException busy) when (busy.Type == RpcErrorType.Overloaded && attempt < AttemptsMax)
                 {
-                    // A node answers a call a moment before it has released its memory.
+                    // Wait and retry: the node releases the memory of the previous call only a moment after it has answered that call.
                     await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
                 }
             }

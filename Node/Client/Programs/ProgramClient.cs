@@ -5,9 +5,9 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Detached programs, which outlive their starter. The cluster stores them, and its nodes keep them running. An account sees its own
-/// programs, and an operator sees all. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if it is refused, or
-/// without a majority.
+/// Detached programs, which outlive the session that started them. The cluster stores them, and its nodes keep them running. An account
+/// sees its own programs, and an operator sees all. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node
+/// refuses the call or has no quorum.
 /// </summary>
 public sealed class ProgramClient
 {

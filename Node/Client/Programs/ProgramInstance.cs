@@ -5,7 +5,7 @@ namespace Wetware.Client;
 /// <summary>One instance of a detached program (a program that the cluster keeps running), as its node has last reported it.</summary>
 public sealed record ProgramInstance
 {
-    /// <summary>Its number below <see cref="ProgramSpec.Count"/>; 0 without a count.</summary>
+    /// <summary>The index of the instance, from 0 to <see cref="ProgramSpec.Count"/> - 1; 0 if the program has no count.</summary>
     public int Index { get; init; }
 
     /// <summary>Its current or last node; none if it has had none.</summary>
@@ -26,7 +26,7 @@ public sealed record ProgramInstance
     /// </summary>
     public ulong FencingToken { get; init; }
 
-    /// <summary>Its starts after the first, since the last update.</summary>
+    /// <summary>The number of restarts since the program was last updated.</summary>
     public int Restarts { get; init; }
 
     /// <summary>When its node has last started it, or has seen it end.</summary>

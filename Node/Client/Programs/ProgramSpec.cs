@@ -38,7 +38,7 @@ public sealed record ProgramSpec(string Name)
     /// <summary>How long the lock of an instance outlives its node: from 1 second to 1 day, by default 15 seconds.</summary>
     public TimeSpan LockTimeToLive { get; init; } = LockOptions.Default.TimeToLive;
 
-    /// <summary>When it starts again.</summary>
+    /// <summary>The restart policy: whether an instance starts again after it has ended.</summary>
     public ProgramRestart Restart { get; init; }
 
     /// <summary>The size limit of each instance's private folder <c>/data</c>; 0 for no folder. A folder stays on its node.</summary>

@@ -135,7 +135,8 @@ public sealed class RecurringClient
     }
 
     /// <summary>
-    /// Makes a call, and retries it like a query. That is safe for changes too, because each one names the state that it wants.
+    /// Makes a call, and retries it like a query. That is safe for changes too, because each change sets an absolute state and so is
+    /// idempotent.
     /// </summary>
     private async Task<T> AskAsync<T>(Func<QueueService.Client, Task<T>> ask, CancellationToken stop)
     {

@@ -3,7 +3,9 @@ namespace Wetware.Client;
 /// <summary>The limits of recurring publishes.</summary>
 internal static class RecurringLimits
 {
-    /// <summary>Recurring publishes in a cluster. The leader has a timer for each, and refuses further ones.</summary>
+    /// <summary>
+    /// The maximum number of recurring publishes in a cluster. The leader keeps a timer for each, and refuses further ones.
+    /// </summary>
     public const int RecurringPublishesMax = 4_096;
 
     /// <summary>

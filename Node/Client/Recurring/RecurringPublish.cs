@@ -6,7 +6,10 @@ public sealed record RecurringPublish
     /// <summary>The name of the header in which each message carries the <see cref="Name"/>.</summary>
     public const string NameHeader = "ww-recurring";
 
-    /// <summary>The header with the time for which a message was due, such as 2027-03-28T01:00:00.000Z. A triggered one has none.</summary>
+    /// <summary>
+    /// The header with the time for which a message was due, such as 2027-03-28T01:00:00.000Z. A manually triggered message does not have
+    /// it.
+    /// </summary>
     public const string OccurrenceHeader = "ww-occurrence";
 
     /// <summary>Its name in the cluster: 1 to 255 bytes of UTF-8.</summary>
@@ -18,7 +21,10 @@ public sealed record RecurringPublish
     /// <summary>A cron expression with five fields, or six with the seconds first, or a macro such as <c>@daily</c>.</summary>
     public string? Cron { get; init; }
 
-    /// <summary>The time between occurrences, at least a second. They are at its multiples since 1970, so an hour means each full hour.</summary>
+    /// <summary>
+    /// The time between occurrences, at least a second. Occurrences fall on multiples of the interval since the Unix epoch, so an interval
+    /// of one hour publishes on the hour.
+    /// </summary>
     public TimeSpan? Interval { get; init; }
 
     /// <summary>The time zone of <see cref="Cron"/>, such as "Europe/Berlin". The nodes must know it.</summary>
@@ -33,6 +39,8 @@ public sealed record RecurringPublish
     /// <summary>Further headers of each message; none if null.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
-    /// <summary>The <see cref="PublishOptions.Group"/> of each message. With one, no two occurrences are handled at the same time.</summary>
+    /// <summary>
+    /// The <see cref="PublishOptions.Group"/> of each message. If it is set, no two occurrences are handled at the same time.
+    /// </summary>
     public string? Group { get; init; }
 }

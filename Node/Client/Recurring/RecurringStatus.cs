@@ -18,7 +18,7 @@ public sealed record RecurringStatus
     /// <summary>The number of published occurrences. Triggered messages do not count.</summary>
     public long Published { get; init; }
 
-    /// <summary>Why it cannot publish, for people; null if nothing is known to hinder it.</summary>
+    /// <summary>A human-readable reason why it cannot publish; null if no problem is known.</summary>
     public string? Problem { get; init; }
 
     /// <summary>Every occurrence up to this time has been published or skipped.</summary>

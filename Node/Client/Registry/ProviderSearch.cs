@@ -23,7 +23,7 @@ public sealed class ProviderSearch : IDisposable
     /// <summary>The number of nodes in the search; 0 until the search has ended.</summary>
     public int Nodes { get; private set; }
 
-    /// <summary>How many of them did not answer, so that their entries are missing.</summary>
+    /// <summary>The number of nodes that did not answer. Their providers are missing from the result.</summary>
     public int SilentNodes { get; private set; }
 
     /// <summary>The providers, in the order in which the nodes answer. Ends when all nodes have answered. Can be read once.</summary>
@@ -43,7 +43,7 @@ public sealed class ProviderSearch : IDisposable
         }
         catch (RpcException)
         {
-            // The reader gets this failure from the call, which is passed to it below.
+            // Ignore the failure here. CompleteAsync below observes the same call, and passes its failure to the reader.
         }
 
         await _found.CompleteAsync(_call.Untyped).ConfigureAwait(false);

@@ -4,8 +4,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// A published service. The entry ends when this object is disposed, when its connection or node ends, or when its time is over. Safe for
-/// concurrent use.
+/// A published service. The entry ends when this object is disposed, when its connection or node ends, or when its time to live expires.
+/// Safe for concurrent use.
 /// </summary>
 public sealed class ServiceRegistration : IDisposable
 {
@@ -13,7 +13,7 @@ public sealed class ServiceRegistration : IDisposable
 
     internal ServiceRegistration(Registry.Registration.Client registration) => _registration = registration;
 
-    /// <summary>Extends the entry's time, starting now.</summary>
+    /// <summary>Restarts the entry's time to live.</summary>
     /// <param name="ttl">Null for no limit.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">The entry has already ended, or the node was lost.</exception>

@@ -61,7 +61,7 @@ internal sealed class RecordVisit(Func<ClusterRecordView, bool> visit) : View.Ha
                 _hasEnded = !Show(records[i]);
             }
 
-            // The failure ends the stream.
+            // Failing this call tells the node to stop streaming records.
             return _hasEnded ? ValueTask.FromException(new RpcException("the reader has stopped")) : default;
         }
     }

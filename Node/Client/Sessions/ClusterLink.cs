@@ -14,7 +14,7 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 {
-    /// <summary>The message of the calls that end with the link.</summary>
+    /// <summary>The error message for calls that fail because the link was disposed.</summary>
     public const string Disposed = "the client is disposed";
 
     /// <summary>The interval at which the node is checked.</summary>
@@ -83,10 +83,10 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
     public TimeSpan OutageMax { get; }
 
-    /// <summary>Whether only the loss of its node makes the link change to another.</summary>
+    /// <summary>Whether the link switches nodes only if its node is lost, and not if the node merely has no leader.</summary>
     public bool KeepsNode { get; set; }
 
-    /// <summary>Why no write can commit through this link, as of its last check; null if one can.</summary>
+    /// <summary>The condition that prevents writes through this link, as of its last check; null if writes can commit.</summary>
     public HealthCondition? Outage =>
         _connected switch
         {
@@ -247,7 +247,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     private (bool IsLed, NodeId? Leads) Learn(NodeDirections directions)
     {
         _nodes.Learn(directions);
-        // The first node may have joined its cluster after the login. It restarts before it joins another.
+        // The first node may have joined its cluster after the login. The id cannot change after that, because a node must restart to join
+        // another cluster.
         _ = Current.Incarnation.Learn(directions.Clusters.FirstOrDefault());
         _connected.IsLed = directions.Leader != NodeId.None;
         NodeId? others = directions.LeadsOthers ? NodeId.None : null;
@@ -261,7 +262,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <returns>A node that knows the new leader; null if the check has ended.</returns>
     private async Task<RemoteNode?> FindSuccessorAsync(RemoteNode remote, NodeId? leads, Task answer, CancellationTokenSource check)
     {
-        // Only the pauses and searches count as silence, because this process can be stopped too, as by its garbage collector.
+        // Add up the nominal delays of this loop and the durations of its searches, instead of measuring the total elapsed time. Otherwise
+        // a pause of this process, such as a garbage collection, would count as silence of the node.
         var (received, silence) = (remote.ReceiveCount, TimeSpan.Zero);
         while (await Task.WhenAny(answer, Task.Delay(s_successorPause, _stop.Token)).ConfigureAwait(false) != answer)
         {
@@ -291,7 +293,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
 
     /// <summary>Searches for a node that knows a leader, because the current one does not.</summary>
     /// <param name="current">The current node.</param>
-    /// <param name="before">A leader that does not count.</param>
+    /// <param name="before">A previous leader. Nodes that still report this leader are skipped.</param>
     private async Task<RemoteNode?> FindLedAsync(RemoteNode current, NodeId before)
     {
         return KeepsNode ? null : await DialFirstAsync(Others(current), s_dialMin, Suits).ConfigureAwait(false);

@@ -19,7 +19,7 @@ internal interface ISessionSource
     /// <exception cref="WetwareException">The node has no such service, or does not grant it.</exception>
     Capability FindExtra(string name) => Current.FindExtra(name);
 
-    /// <summary>The id of the node's cluster, then those from which that was recovered; empty if they are not known.</summary>
+    /// <summary>The id of the node's cluster, followed by the ids of the clusters from which it was recovered; empty if unknown.</summary>
     Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<ulong>>([]);
 
     /// <summary>Waits until another node has replaced a lost one.</summary>

@@ -15,7 +15,9 @@ internal sealed class IncarnationException(ulong own, ulong current, string cons
         $"the cluster was restored or replaced (incarnation {Lineage.Text(current)} instead of {Lineage.Text(own)}); {consequence}"
     )
 {
-    /// <summary>Whether the end of an incarnation has caused a failure. The request may have taken effect before.</summary>
+    /// <summary>
+    /// Whether a failure was caused by a restore or recovery of the cluster. An earlier attempt of the request may have taken effect.
+    /// </summary>
     public static bool HasCaused(Exception? failure) =>
         failure is not null && (failure is IncarnationException || HasCaused(failure.InnerException));
 }

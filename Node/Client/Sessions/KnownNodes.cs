@@ -36,7 +36,7 @@ internal sealed class KnownNodes(IReadOnlyList<Multiaddr> given)
         return [.. all.OrderBy(known => LeadsTo(known, lostAt, lost))];
     }
 
-    /// <summary>The addresses that lead to another node.</summary>
+    /// <summary>The known addresses, except those of the given node.</summary>
     public IEnumerable<(Multiaddr Address, PeerId Peer)> Others(Multiaddr address, PeerId peer) =>
         Candidates(address, peer).Where(known => !LeadsTo(known, address, peer));
 

@@ -12,7 +12,10 @@ namespace Wetware.Client;
 /// </param>
 internal sealed class LeaderLinks(Func<PeerId, CancellationToken, Task<RemoteNode?>> dial) : IAsyncDisposable
 {
-    /// <summary>Sweeps without a command after which a link is closed. So one that has failed is dialed again after ten seconds.</summary>
+    /// <summary>
+    /// The number of sweeps without a command after which a link is closed: ten seconds. A failed link gets no commands, so it is closed
+    /// after that time too, and its node can be dialed again.
+    /// </summary>
     private const int IdleSweepsMax = 20;
 
     private readonly Lock _gate = new();
@@ -20,7 +23,9 @@ internal sealed class LeaderLinks(Func<PeerId, CancellationToken, Task<RemoteNod
     private readonly CancellationTokenSource _stop = new();
     private bool _isDisposed;
 
-    /// <summary>Returns the link to a node, which it dials if there is none; null if there can be no more links.</summary>
+    /// <summary>
+    /// Returns the link to a node, and dials the node if there is no link yet. Returns null if no more links can be opened.
+    /// </summary>
     public LeaderLink? Open(PeerId leader)
     {
         lock (_gate)

@@ -15,7 +15,7 @@ internal sealed class SessionOwner
     /// <summary>Cancelled when the node has stopped for good, or the client is disposed.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Why it has ended; null before.</summary>
+    /// <summary>Why the node has stopped or the client was disposed; null while it is running.</summary>
     public string? EndReason => _endReason;
 
     /// <summary>Logs a failure that no caller receives; null if there is no logger.</summary>
@@ -32,7 +32,9 @@ internal sealed class SessionOwner
     /// <summary>Whether queries of queues and keys wait for a quorum as long as commands do.</summary>
     public bool RetriesQueries { get; set; }
 
-    /// <summary>Whether the node has a fault after which it restarts by itself. Commands that it refuses meanwhile wait for that.</summary>
+    /// <summary>
+    /// Whether the node has a fault after which it restarts by itself. Commands that it refuses meanwhile wait for the restart.
+    /// </summary>
     public bool IsRecovering { get; set; }
 
     /// <summary>
@@ -53,7 +55,7 @@ internal sealed class SessionOwner
         _ = _ended.CancelAsync();
     }
 
-    /// <exception cref="ObjectDisposedException">It has ended.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped, or the client is disposed.</exception>
     public void ThrowIfEnded()
     {
         if (_endReason is { } reason)

@@ -5,8 +5,8 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// The source of a session that exists before its node or connection does, and outlives each of them. While no other source is attached,
-/// calls wait for one. Safe for concurrent use.
+/// A session source that forwards to a replaceable node or connection. It lets a session be used before that node or connection exists, and
+/// across its restarts. While nothing is attached, calls wait. Safe for concurrent use.
 /// </summary>
 internal sealed class SessionSwitch : ISessionSource
 {
@@ -53,7 +53,7 @@ internal sealed class SessionSwitch : ISessionSource
     /// </summary>
     public void Attach(ISessionSource target) => Change(state => new(target, state.Fallback, "", HasEnded: false));
 
-    /// <summary>Lets later calls wait.</summary>
+    /// <summary>Detaches the current source, so that later calls wait for the next one.</summary>
     /// <param name="reason">Why they wait.</param>
     /// <param name="incarnation">The incarnation of the next source; null if it stays the same.</param>
     public void Detach(string reason, Incarnation? incarnation = null) =>
@@ -65,7 +65,7 @@ internal sealed class SessionSwitch : ISessionSource
         });
 
     /// <summary>Fails the waiting calls. Later ones throw <see cref="ObjectDisposedException"/>.</summary>
-    /// <param name="reason">Their message.</param>
+    /// <param name="reason">The message of these exceptions.</param>
     public void End(string reason)
     {
         Change(_ =>
@@ -115,7 +115,8 @@ internal sealed class SessionSwitch : ISessionSource
         State state;
         while ((state = _state) is { Target: null, HasEnded: false })
         {
-            // A timer can fire early. The caller would then have time left for a retry, which waits as long again.
+            // Wait for the remaining time, because a timer can fire early. If this call failed early, the caller would have time left for a
+            // retry, which would wait for the full timeout again.
             var left = Math.Ceiling((OutageMax - TimeProvider.System.GetElapsedTime(started)).TotalMilliseconds);
             if (left <= 0)
             {

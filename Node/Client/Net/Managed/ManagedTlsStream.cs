@@ -8,13 +8,15 @@ namespace Wetware.Client.Net.Managed;
 
 /// <summary>
 /// TLS over a stream, for one reader and one writer at a time. After the handshake, only a write sends: the answer to a key update goes
-/// with the next data. A read of no bytes waits for decrypted bytes or the end.
+/// with the next data. A zero-byte read waits until there is decrypted data or the stream ends.
 /// </summary>
-/// <param name="inner">Owned. Its reads of no bytes should wait too.</param>
+/// <param name="inner">The underlying stream, which this object owns. Its zero-byte reads should wait for data too.</param>
 /// <param name="isServer">The role in the handshake.</param>
 internal sealed class ManagedTlsStream(Stream inner, bool isServer) : SequentialStream(FileAccess.ReadWrite)
 {
-    /// <summary>The most plain bytes in a record (RFC 8446, 5.1). Taking no more at once limits the protocol's own buffers.</summary>
+    /// <summary>
+    /// The maximum plaintext bytes in a TLS record (RFC 8446, 5.1). Encrypting no more at a time keeps BouncyCastle's buffers small.
+    /// </summary>
     private const int RecordBytesMax = 1 << 14;
 
     /// <summary>Room for a full record with its header, padding and tag.</summary>
@@ -70,7 +72,7 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Sequential
         return Read(buffer.Span);
     }
 
-    /// <summary>Takes decrypted bytes. It cannot wait, so a read of no bytes must have completed before.</summary>
+    /// <summary>Reads bytes that are already decrypted. It never blocks, so the caller must first await a zero-byte read.</summary>
     public override int Read(Span<byte> buffer)
     {
         lock (_lock)
@@ -117,7 +119,9 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Sequential
         base.Dispose(disposing);
     }
 
-    /// <summary>Receives once. An idle connection holds no buffer of the pool.</summary>
+    /// <summary>
+    /// Reads once from the inner stream. A pooled buffer is rented only when data has arrived, so an idle connection holds none.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask ReceiveAsync(CancellationToken cancellationToken)
     {
@@ -158,7 +162,7 @@ internal sealed class ManagedTlsStream(Stream inner, bool isServer) : Sequential
         }
     }
 
-    /// <summary>Returns all that waits to be sent, in an array of the pool.</summary>
+    /// <summary>Encrypts the data, and returns all pending TLS output in a pooled array.</summary>
     private ArraySegment<byte> Encrypt(ReadOnlySpan<byte> plain)
     {
         lock (_lock)
