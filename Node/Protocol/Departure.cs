@@ -1,6 +1,6 @@
 namespace Wetware.Protocol;
 
-/// <summary>How far a node is with its graceful stop. Members tell each other, so the values must stay the same.</summary>
+/// <summary>The phase of a node's graceful stop. The numbers are sent between members, so they must not change.</summary>
 internal enum Departure : byte
 {
     None = 0,

@@ -9,7 +9,7 @@ public enum DigestState
     /// <summary>Some members have another state, but a majority of the voters has this replica's state.</summary>
     OthersDiffer = 1,
 
-    /// <summary>The states differ, and no majority of the voters is known to have one of them.</summary>
+    /// <summary>The states differ, and no state is known to be shared by a majority of the voters.</summary>
     Disputed = 2,
 
     /// <summary>A majority of the voters has another state. This replica serves nothing.</summary>

@@ -15,7 +15,10 @@ internal static class FeatureLevel
     /// <summary>A command session, which keeps replies for retries, stores the reply to a lease without its payloads.</summary>
     public const int BareLeaseReplies = ClusterLevel.Second;
 
-    /// <summary>A message whose consumer has died is leased alone, so that the others in its batch lose no attempt.</summary>
+    /// <summary>
+    /// A message whose consumer has died is leased alone, so that a poison message does not use up the delivery attempts of other messages
+    /// in its batch.
+    /// </summary>
     public const int PoisonIsolation = ClusterLevel.Second;
 
     /// <summary>Commands and snapshots keep working if a message or key is damaged, and the damaged item can be discarded.</summary>
@@ -30,7 +33,7 @@ internal static class FeatureLevel
     /// <summary>Snapshots store a crawl's progress for each web host.</summary>
     public const int LaneProgress = ClusterLevel.Second;
 
-    /// <summary>A transaction can require the next offset of a queue.</summary>
+    /// <summary>A transaction can be made conditional on a queue's next offset.</summary>
     public const int ExpectedOffsets = ClusterLevel.Second;
 
     /// <summary>A new or restored group can skip revisions of keys, so that none is given out twice.</summary>
@@ -78,7 +81,7 @@ internal static class FeatureLevel
     /// <summary>A transaction that exceeds a queue's <c>AcceptedMax</c> fails as a whole.</summary>
     public const int WholeTransactions = ClusterLevel.Fifth;
 
-    /// <summary>A split keeps together the queues whose messages are acked in one transaction.</summary>
+    /// <summary>The split of a Raft group keeps together the queues whose messages are acked in one transaction.</summary>
     public const int TiedQueues = ClusterLevel.Fifth;
 
     /// <summary>
@@ -89,7 +92,7 @@ internal static class FeatureLevel
     /// <summary>One group can be recovered alone, and its queues count their recoveries.</summary>
     public const int GroupRecovery = ClusterLevel.Fifth;
 
-    /// <summary>A waiter for a lock is woken only when its turn can have come.</summary>
+    /// <summary>A waiter for a lock is woken only when the lock may be free for it.</summary>
     public const int TicketWatches = ClusterLevel.Fifth;
 
     /// <summary>The commands that manage queues take idempotency keys, and their records have room for the summary of a queue.</summary>

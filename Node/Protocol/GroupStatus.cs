@@ -10,7 +10,7 @@ public sealed record GroupStatus
     /// <summary>The group.</summary>
     public required GroupId Group { get; init; }
 
-    /// <summary>The node's member of the group.</summary>
+    /// <summary>This node's member id in the group.</summary>
     public required NodeId Node { get; init; }
 
     /// <summary>The leader, or <see cref="NodeId.None"/> if it is unknown.</summary>

@@ -4,7 +4,7 @@ using Wetware.Core;
 
 namespace Wetware.Protocol;
 
-/// <summary>Lists of node ids on the wire.</summary>
+/// <summary>Encodes and decodes lists of node ids.</summary>
 internal static class NodeList
 {
     public static ImmutableArray<NodeId> Read(ScalarListReader<ulong> wire)

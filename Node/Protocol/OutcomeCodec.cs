@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Protocol;
 
-/// <summary>Outcomes on the wire.</summary>
+/// <summary>Encodes and decodes the outcomes of Raft proposals.</summary>
 internal static class OutcomeCodec
 {
     public static void Write(Wire.Outcome.Builder wire, in Outcome outcome)
@@ -29,7 +29,7 @@ internal static class OutcomeCodec
 
     /// <summary>Decodes an outcome. An unknown kind means that the outcome is unknown.</summary>
     /// <param name="wire">The outcome.</param>
-    /// <param name="reply">Receives the reply; null for an array of its own.</param>
+    /// <param name="reply">The buffer that receives the reply; null to allocate a new array.</param>
     public static Outcome Read(Wire.Outcome.Reader wire, PooledBuffer? reply = null) =>
         wire.Which switch
         {

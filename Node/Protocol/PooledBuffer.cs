@@ -10,7 +10,9 @@ namespace Wetware.Protocol;
 /// </summary>
 internal sealed class PooledBuffer : IBufferWriter<byte>
 {
-    /// <summary>Bytes of the smallest array. Most commands and replies fit, so they are not copied to a larger one.</summary>
+    /// <summary>
+    /// The minimum size of the backing array, in bytes. Most commands and replies fit, so they are not copied to a larger one.
+    /// </summary>
     private const int BytesMin = 512;
 
     private byte[] _bytes = [];

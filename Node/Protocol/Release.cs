@@ -47,7 +47,9 @@ public sealed record Release(string Version, string Commit, int LevelMin, int Le
         (wire.LevelMin, wire.LevelMax) = ((ushort)LevelMin, (ushort)LevelMax);
     }
 
-    /// <summary>A peer's text appears in logs and terminals, so it keeps only the characters of a semantic version.</summary>
+    /// <summary>
+    /// Keeps only the characters that a semantic version allows, because this text comes from a peer and appears in logs and terminals.
+    /// </summary>
     private static string Plain(ReadOnlySpan<byte> text) =>
         string.Concat(
             text[..Math.Min(text.Length, TextCharactersMax)]

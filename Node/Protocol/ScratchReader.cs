@@ -8,7 +8,7 @@ internal readonly struct ScratchReader : IDisposable
 {
     private readonly MessageReader _message;
 
-    /// <exception cref="DecodeException">The bytes are no message.</exception>
+    /// <exception cref="DecodeException">The bytes are not a valid message.</exception>
     public ScratchReader(ReadOnlyMemory<byte> frame)
     {
         _message = Pool<MessageReader>.Rent();

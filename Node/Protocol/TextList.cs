@@ -4,7 +4,7 @@ using TextReader = Wetware.Capnp.TextReader;
 
 namespace Wetware.Protocol;
 
-/// <summary>Lists of texts on the wire.</summary>
+/// <summary>Encodes and decodes lists of strings.</summary>
 internal static class TextList
 {
     /// <summary>
@@ -12,7 +12,7 @@ internal static class TextList
     /// </summary>
     private const int ListBytesMax = 4 << 20;
 
-    /// <summary>What a string takes besides its characters, in bytes.</summary>
+    /// <summary>The heap overhead that is counted for each string, in bytes.</summary>
     private const int BytesEach = 32;
 
     /// <exception cref="WetwareException">The list is too large.</exception>

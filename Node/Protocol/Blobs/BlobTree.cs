@@ -5,7 +5,7 @@ namespace Wetware.Protocol.Blobs;
 /// <summary>Cuts content into a balanced tree of blocks, and joins it again. Several blocks are transferred at a time.</summary>
 internal static class BlobTree
 {
-    /// <summary>Returns the root when all blocks are stored.</summary>
+    /// <summary>Splits content into blocks and stores them. Returns the link to the root block once all are stored.</summary>
     public static async Task<BlobLink> WriteAsync(
         Stream content,
         ContentHash hash,

@@ -6,7 +6,7 @@ namespace Wetware.Protocol.Blobs;
 /// <summary>Encodes the inner blocks of a blob: dag-pb nodes that describe a file of UnixFS. Only the canonical form is read.</summary>
 internal static class TreeBlock
 {
-    // Keys of protobuf: the number of the field times eight, plus 2 for bytes.
+    // Protobuf field tags: the field number times eight, plus the wire type (2 for bytes).
     private const byte NodeData = 0x0a;
     private const byte NodeLink = 0x12;
     private const byte LinkHash = 0x0a;

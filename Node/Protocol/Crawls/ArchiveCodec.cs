@@ -7,17 +7,19 @@ namespace Wetware.Protocol.Crawls;
 /// <summary>Divides archived responses into messages of a queue, and joins the messages of one reader again: <c>crawl.capnp</c>.</summary>
 internal sealed class ArchiveCodec
 {
-    /// <summary>Bytes of records in a message, so that the messages that wait for a slow reader take little memory.</summary>
+    /// <summary>
+    /// The maximum bytes of WARC records in one queue message, so that the messages buffered for a slow reader take little memory.
+    /// </summary>
     public const int PartBytes = 248 << 10;
 
-    /// <summary>Bytes of the records of a response: twice the largest body. A longer one is skipped.</summary>
+    /// <summary>The maximum bytes of WARC records for one response: twice the largest body. A longer response is skipped.</summary>
     private const int RecordBytesMax = 256 << 20;
 
     private readonly List<byte> _records = [];
 
     /// <summary>
-    /// Splits a response into queue messages. Early parts are enqueued ahead of a later message that refers to them by offset. Otherwise,
-    /// one transaction must enqueue all parts.
+    /// Splits a response into queue messages. With <paramref name="isEarly"/>, the parts are enqueued in advance ("early parts"), and a
+    /// later message refers to them by offset. Otherwise, one transaction must enqueue all parts.
     /// </summary>
     public static List<byte[]> Encode(ArchivedResponse response, bool isEarly)
     {
@@ -58,8 +60,8 @@ internal sealed class ArchiveCodec
     }
 
     /// <summary>
-    /// The offsets of the early parts that a reader gets instead of a stored message; empty if the message is itself an early part, and
-    /// null if the reader gets the message.
+    /// Decides what a reader receives for a stored message. Returns the offsets of the early parts if the message refers to some, an empty
+    /// array if it is itself an early part and must be skipped, and null if it is delivered as it is.
     /// </summary>
     /// <exception cref="DecodeException">The message is malformed.</exception>
     public static ulong[]? PartsInPlaceOf(ReadOnlyMemory<byte> stored)

@@ -38,7 +38,8 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     public double DelayFactor { get; init; }
 
     /// <summary>
-    /// Requests of the whole cluster to one host at a time. A host with a pause between requests gets only one at a time.
+    /// The maximum number of concurrent requests to one host, across the whole cluster. A host with a pause between requests gets only one
+    /// at a time.
     /// </summary>
     public uint HostRequestsMax { get; init; } = 16;
 
@@ -60,7 +61,10 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>Links that match one of these patterns are not followed.</summary>
     public IReadOnlyList<string> Exclude { get; init; } = [];
 
-    /// <summary>Rules such as "/news/*=7". The first match gives a URL its score, 0 to 7; others have 3. The highest goes first.</summary>
+    /// <summary>
+    /// Priority rules such as "/news/*=7". The first matching rule gives a URL its score, 0 to 7; without a match, the score is 3. URLs
+    /// with higher scores are fetched first.
+    /// </summary>
     public IReadOnlyList<string> Scores { get; init; } = [];
 
     /// <summary>If there are any, pages that declare another language are refused. "en" includes "en-GB".</summary>
@@ -83,7 +87,9 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// </summary>
     public uint Partitions { get; init; } = 1;
 
-    /// <summary>Programs that follow <see cref="Rom"/>. Each gets the item of the one before it, and changes or drops it.</summary>
+    /// <summary>
+    /// Programs that run after <see cref="Rom"/>, in order. Each receives the item from the previous program, and can change or drop it.
+    /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> ItemFilters { get; init; } = [];
 
     /// <summary>A JSON Schema that items must satisfy; empty for none.</summary>

@@ -9,7 +9,7 @@ public sealed record CrawlSeed(string Url)
     /// </summary>
     internal const int BatchMax = 256;
 
-    /// <summary>The number of links that count as followed already.</summary>
+    /// <summary>The depth at which this URL starts, as if that many links had been followed to reach it.</summary>
     public uint Depth { get; init; }
 
     /// <summary>
@@ -17,7 +17,10 @@ public sealed record CrawlSeed(string Url)
     /// </summary>
     public string Validators { get; init; } = "";
 
-    /// <summary>The page on which an earlier crawl found it; empty for none. With one, patterns and depth apply as to a link.</summary>
+    /// <summary>
+    /// The page on which an earlier crawl found it; empty for none. If it is set, the crawl's URL patterns and depth limit apply to this
+    /// URL, as they do to a link.
+    /// </summary>
     public string Referrer { get; init; } = "";
 
     /// <summary>

@@ -15,7 +15,7 @@ public enum CrawlState
     /// <summary>The crawl keeps its URLs, and fetches none until it is resumed.</summary>
     Paused = 3,
 
-    /// <summary>The crawl has ended without a page.</summary>
+    /// <summary>The crawl has ended without fetching any page successfully.</summary>
     Failed = 4,
 
     /// <summary>The crawl still receives its start URLs.</summary>

@@ -20,7 +20,10 @@ public sealed record FetchSettings
     /// <summary>How robots.txt is read.</summary>
     public RobotsDialect RobotsDialect { get; init; }
 
-    /// <summary>Bytes of a body, before and after decompression. A longer body is cut, and its result says so.</summary>
+    /// <summary>
+    /// The maximum size of a response body in bytes, both before and after decompression. A longer body is truncated, and its result says
+    /// so.
+    /// </summary>
     public int BodyBytesMax { get; init; } = 16 << 20;
 
     /// <summary>
@@ -28,7 +31,7 @@ public sealed record FetchSettings
     /// </summary>
     public int LinksMax { get; init; } = 50_000;
 
-    /// <summary>The time for one request, from the name's lookup to the body's last byte.</summary>
+    /// <summary>The timeout of one request, from the DNS lookup to the last byte of the body.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>

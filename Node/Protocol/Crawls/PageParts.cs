@@ -16,9 +16,9 @@ public enum PageParts
     /// <summary>A list with the values of the JSON-LD scripts.</summary>
     JsonLd = 4,
 
-    /// <summary>An object with the OpenGraph properties, such as "og:title". One that is repeated has a list.</summary>
+    /// <summary>An object with the OpenGraph properties, such as "og:title". A repeated property has a list of values.</summary>
     OpenGraph = 8,
 
-    /// <summary>An object with the named meta tags, such as "description". One that is repeated has a list.</summary>
+    /// <summary>An object with the named meta tags, such as "description". A repeated tag has a list of values.</summary>
     Meta = 16,
 }

@@ -5,7 +5,7 @@ namespace Wetware.Protocol.Crawls;
 /// <param name="Filtered">Links that a pattern or a scheme rules out.</param>
 /// <param name="TooDeep">Links beyond the depth limit.</param>
 /// <param name="NoFollow">Links with rel=nofollow.</param>
-/// <param name="Invalid">Links that are no URLs, or too long ones.</param>
+/// <param name="Invalid">Links that are not valid URLs, or are too long.</param>
 /// <param name="Sitemaps">Sitemaps beyond the limits of their number and nesting.</param>
 public readonly record struct SkippedLinks(uint OutOfScope, uint Filtered, uint TooDeep, uint NoFollow, uint Invalid, uint Sitemaps)
 {

@@ -122,7 +122,7 @@ public enum ConditionKind
     /// </summary>
     ClockGap = 38,
 
-    /// <summary>The replicated clock is ahead of the members' clocks, and dates are converted.</summary>
+    /// <summary>The replicated clock is ahead of the members' clocks, so dates are converted between the two.</summary>
     ClockAhead = 39,
 
     /// <summary>The node's clock differs from the cluster's date.</summary>
@@ -164,7 +164,7 @@ public enum ConditionKind
     /// <summary>The certificate of a node, or of a client that has been seen, has expired. The other nodes refuse that peer.</summary>
     CertificateExpired = 81,
 
-    /// <summary>A Raft group is missing a voter that runs, because one of the two nodes refuses the other's connection.</summary>
+    /// <summary>A Raft group cannot use a running voter, because that voter or this node refuses the other's connection.</summary>
     LinkRefused = 90,
 
     /// <summary>A Raft group is missing a voter from which no packet comes back.</summary>

@@ -5,9 +5,9 @@ namespace Wetware.Protocol.Machines;
 
 /// <summary>
 /// The metadata of a state machine's command in <see cref="MachineRequestKind.ExecuteTagged"/> and
-/// <see cref="MachineRequestKind.Admitted"/>. The status byte of its item has flags: whether the fields precede the command, in
-/// little-endian order, <see cref="IsValidated"/>, <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>, and whether the fields end
-/// with an <see cref="Alias"/>.
+/// <see cref="MachineRequestKind.Admitted"/>. Each encoded command starts with a byte of flags: whether the fields of this tag precede the
+/// command (in little-endian order), <see cref="IsValidated"/>, <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>, and whether the
+/// fields end with an <see cref="Alias"/>.
 /// </summary>
 /// <param name="Version">The version in which the client has written the command.</param>
 /// <param name="Needed">
@@ -33,7 +33,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     private const int RejectsBadEffectsFlag = 16;
     private const int AliasBytes = 16;
 
-    /// <summary>The tag of a command that has none.</summary>
+    /// <summary>The default tag: version 1, and no idempotency key.</summary>
     public static CommandTag Plain => new(Version: 1, Needed: 1);
 
     /// <summary>Whether an <see cref="ICommandValidator"/> has accepted the command.</summary>
@@ -45,7 +45,10 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     /// </summary>
     public bool MarksReplay { get; init; }
 
-    /// <summary>The hash that the key has when its account sends it over HTTP; 0 for none. Needs cluster level 7.</summary>
+    /// <summary>
+    /// A second hash of the idempotency key: the one that the HTTP API computes for the same key and account. It lets a retry be recognized
+    /// through either API. 0 for none. Needs cluster level 7.
+    /// </summary>
     public UInt128 Alias { get; init; }
 
     /// <summary>

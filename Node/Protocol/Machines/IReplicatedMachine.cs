@@ -42,12 +42,12 @@ public interface IReplicatedMachine
     /// </returns>
     Action<Stream>? Capture(int version) => null;
 
-    /// <summary>Called through the log, once the time of a timer has come.</summary>
+    /// <summary>Called when a timer is due. The firing is a log entry, so all replicas run it at the same point.</summary>
     /// <param name="context">The entry, its time, timers and queues. Valid during the call.</param>
     /// <param name="timer">The name that <see cref="MachineContext.SetTimer"/> was given.</param>
     void OnTimer(MachineContext context, string timer) { }
 
-    /// <summary>Called through the log when the group switches to <see cref="MachineContext.Version"/>.</summary>
+    /// <summary>Called for the log entry at which the machine's Raft group switches to <see cref="MachineContext.Version"/>.</summary>
     /// <param name="context">The entry, its time, timers and queues. Valid during the call.</param>
     /// <param name="former">The version until then; 0 before the first command of the machine.</param>
     void OnVersion(MachineContext context, int former) { }

@@ -22,8 +22,8 @@ public abstract class MachineContext
     public abstract DateTimeOffset Time { get; }
 
     /// <summary>
-    /// The same moment in the calendar. It is <see cref="Time"/>, unless the system clocks were ahead and have been set back; then this
-    /// date goes back with them. Use it with the dates of clients, and <see cref="Time"/> for durations.
+    /// The wall-clock date of the entry. It equals <see cref="Time"/>, unless the system clocks ran ahead and were set back: then this date
+    /// goes back with them. Use it to compare with dates from clients, and use <see cref="Time"/> for durations.
     /// </summary>
     public virtual DateTimeOffset Date => Time;
 

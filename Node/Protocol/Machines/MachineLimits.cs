@@ -5,36 +5,42 @@ namespace Wetware.Protocol.Machines;
 /// <summary>The limits of the state machines of applications. They are constants, because all replicas must agree on them.</summary>
 public static class MachineLimits
 {
-    /// <summary>Bytes of the name of a machine or a timer, in UTF-8.</summary>
+    /// <summary>The maximum length of a machine's or timer's name, in UTF-8 bytes.</summary>
     public const int NameBytesMax = 255;
 
-    /// <summary>Bytes of a command, a query or a published message. A larger one is refused before it is sent.</summary>
+    /// <summary>The maximum bytes of a command, a query or a published message. A larger one is refused before it is sent.</summary>
     public const int CommandBytesMax = 1 << 20;
 
-    /// <summary>Bytes of a reply, which replicas keep for retries. With a larger one, the command takes effect, and its call fails.</summary>
+    /// <summary>
+    /// The maximum bytes of a reply, which replicas keep for retries. If a reply is larger, the command takes effect but its call fails.
+    /// </summary>
     public const int ReplyBytesMax = 256 << 10;
 
-    /// <summary>Bytes of the answer to a query. With a larger one, the query fails.</summary>
+    /// <summary>The maximum bytes of the answer to a query. With a larger one, the query fails.</summary>
     public const int AnswerBytesMax = 4 << 20;
 
-    /// <summary>Bytes of published messages that wait for their queues. At this limit, commands are refused.</summary>
+    /// <summary>The maximum total bytes of published messages that wait for their queues. At this limit, commands are refused.</summary>
     public const long UnpublishedBytesMax = 64L << 20;
 
-    /// <summary>Characters of an idempotency key.</summary>
+    /// <summary>The maximum number of characters in an idempotency key.</summary>
     public const int IdempotencyKeyCharsMax = IdempotencyRules.KeyCharsMax;
 
     /// <summary>
-    /// Bytes of idempotency keys with their replies. At this limit, commands with a new key are refused until some expire.
+    /// The maximum total bytes of idempotency keys with their replies. At this limit, commands with a new key are refused until some
+    /// expire.
     /// </summary>
     public const long IdempotencyBytesMax = 256L << 20;
 
-    /// <summary>Commands in a batch, so that its first caller does not wait long for the last. Further ones must be sent again.</summary>
+    /// <summary>
+    /// The maximum number of commands applied from one batch, so that the first caller does not wait long for the last command. Further
+    /// commands must be sent again.
+    /// </summary>
     internal const int BatchCommandsMax = 2_048;
 
     /// <summary>The most timers that one log entry fires. The others wait for later entries, so that commands can run in between.</summary>
     internal const int TimersPerEntryMax = 1_024;
 
-    /// <summary>Bytes of an encoded request: the largest command with its frame.</summary>
+    /// <summary>The maximum bytes of an encoded request: the largest command with its frame.</summary>
     internal const int RequestBytesMax = CommandBytesMax + 64;
 
     internal const string NameRule = "the name of a machine has 1 to 255 letters, digits and '-_./', and does not start with 'ww/'";

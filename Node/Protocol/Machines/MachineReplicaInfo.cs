@@ -37,7 +37,7 @@ public sealed record MachineReplicaInfo(NodeId Node)
     /// <summary>Whether it runs the machine, and has passed the checks after its start.</summary>
     internal bool IsSound => Version > 0 && Severity < ConditionSeverity.Error;
 
-    /// <summary>Adds its worst condition, if it has one.</summary>
+    /// <summary>Returns a copy that reports the given condition as the replica's worst; null stands for a healthy replica.</summary>
     internal MachineReplicaInfo With(HealthCondition? worst) =>
         this with
         {

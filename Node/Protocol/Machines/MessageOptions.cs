@@ -37,7 +37,7 @@ internal readonly record struct MessageOptions(ulong Date, ulong TimeToLive, ulo
     }
 
     /// <param name="queue">The queue.</param>
-    /// <param name="key">The key for a queue with deduplication; null for another one.</param>
+    /// <param name="key">The deduplication key; null for a queue without deduplication.</param>
     /// <param name="payload">The payload.</param>
     public QueueOperation Enqueue(QueueId queue, byte[]? key, ReadOnlyMemory<byte> payload) =>
         (key is null ? QueueOperation.Enqueue(queue, payload, Date) : QueueOperation.Enqueue(queue, key, payload, Date)) with

@@ -36,9 +36,9 @@ public sealed record GroupInfo
     /// <summary>Whether an operator has chosen its members. Then the group moves only if one of these members is lost.</summary>
     public bool IsPinned { get; init; }
 
-    /// <summary>The group whose queues a split is bringing here; null if there is none.</summary>
+    /// <summary>The group from which a split is moving queues to this group; null if no such split is in progress.</summary>
     public GroupId? SplitFrom { get; init; }
 
-    /// <summary>How much of these queues is copied, from 0 to 100.</summary>
+    /// <summary>The percentage of the split's data that has been copied, from 0 to 100.</summary>
     public int SplitPercent { get; init; }
 }

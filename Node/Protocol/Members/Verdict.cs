@@ -5,10 +5,10 @@ namespace Wetware.Protocol.Members;
 /// <param name="Reason">What it waits for, or why it was refused; empty if it is done.</param>
 internal readonly record struct Verdict(VerdictKind Kind, string Reason)
 {
-    /// <summary>The members are as ordered.</summary>
+    /// <summary>The requested change is complete.</summary>
     public static Verdict Done { get; } = new(VerdictKind.Done, "");
 
-    /// <summary>Something has to happen first.</summary>
+    /// <summary>The change must wait for something else, so the caller should repeat the order.</summary>
     public static Verdict Waits(string reason) => new(VerdictKind.Waits, reason);
 
     /// <summary>The order cannot be carried out.</summary>

@@ -74,7 +74,9 @@ public sealed class Condition
 
     internal static string Quote(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>The number in a key of the scope; null for any other key.</summary>
+    /// <summary>
+    /// Parses the number that follows the <c>Scope</c> prefix in an index key; null if the key lacks the prefix or has no number.
+    /// </summary>
     internal decimal? NumberIn(ReadOnlySpan<byte> key) => key.StartsWith(Scope.Bytes) ? ParseNumber(key[Scope.Bytes.Length..]) : null;
 
     /// <summary>Compares one key of a record. For <see cref="Relation.NotEqual"/>, a record passes if none of its keys matches.</summary>

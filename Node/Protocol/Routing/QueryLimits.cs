@@ -12,6 +12,8 @@ public static class QueryLimits
     /// <summary>The longest query, in characters: a line that a person types. A longer one is refused.</summary>
     public const int TextCharsMax = 4096;
 
-    /// <summary>The conditions of a query. A node tests each for every record, so more are refused.</summary>
+    /// <summary>
+    /// The maximum number of conditions in a query. A node tests each condition for every record, so a query with more is refused.
+    /// </summary>
     public const int ConditionsMax = 32;
 }

@@ -76,7 +76,7 @@ public static class QueryParser
             }
         }
 
-        /// <summary>Chooses the part of an index to scan. Whatever that range does not decide remains a condition.</summary>
+        /// <summary>Chooses the part of an index to scan. Conditions that this range does not enforce are kept as filters.</summary>
         public Query Plan()
         {
             var query =

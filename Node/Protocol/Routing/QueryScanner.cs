@@ -26,7 +26,10 @@ internal sealed class QueryScanner(string text)
         return _at;
     }
 
-    /// <summary>Reads up to a space or one of the given letters. In quotes, these have no meaning, and two quotes stand for one.</summary>
+    /// <summary>
+    /// Reads up to a space or one of the characters in <paramref name="ends"/>. Inside quotes, those characters do not end the word, and
+    /// two quotes stand for one.
+    /// </summary>
     public string ReadWord(string ends = "")
     {
         var (letters, first, opened) = (new StringBuilder(), _at, -1);
