@@ -30,7 +30,7 @@ public record RuntimeOptions
     /// <summary>The version of this build, which clients can query.</summary>
     public static string Version => WetwareTelemetry.Version;
 
-    /// <summary>The build that the node reports, and the levels at which it runs. Tests play other releases with it.</summary>
+    /// <summary>The build that the node reports, and the levels at which it runs. Tests set it to simulate other releases.</summary>
     internal Protocol.Release Release { get; init; } = Protocol.Release.Current with { LevelMax = Protocol.ClusterLevel.Implemented };
 
     /// <inheritdoc cref="Client.Net.Dialer.Network"/>
@@ -39,13 +39,20 @@ public record RuntimeOptions
     /// <summary>The clock for the node's timestamps, timers and timeouts.</summary>
     internal TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>The calendar from which the time of the cluster starts; null for <see cref="Time"/>. Tests play other dates with it.</summary>
+    /// <summary>
+    /// The wall clock from which the cluster's time starts; null to use <see cref="Time"/>. Tests set it to simulate other dates.
+    /// </summary>
     internal TimeProvider? Clock { get; init; }
 
-    /// <summary>False where a test moves the replicated clock, which then is the date.</summary>
+    /// <summary>
+    /// Whether the cluster maps its replicated clock to the dates of the system clock. Tests that advance the replicated clock set this to
+    /// false, so that the replicated clock itself is the date.
+    /// </summary>
     internal bool KeepsDates { get; init; } = true;
 
-    /// <summary>Whether a few hundred messages make a state that is stored like a large one. For simulations.</summary>
+    /// <summary>
+    /// Whether storage uses tiny chunks, so that simulations reach the code paths of a large state with a few hundred messages.
+    /// </summary>
     internal bool HasSmallChunks { get; init; }
 
     /// <inheritdoc cref="Consensus.GroupSettings.PoisonsBuffers"/>
@@ -92,8 +99,9 @@ public record RuntimeOptions
 
     /// <summary>
     /// The number of nodes that found the cluster together, so that all can have the same options. A node with an empty data folder asks
-    /// all addresses of <see cref="Join"/>, which can include its own, and all addresses of each name. It joins the cluster that one of them
-    /// has. Otherwise, the nodes elect a founder once this many are there, and more than half of those listed. Zero turns that off.
+    /// all addresses of <see cref="Join"/>, which can include its own, and all addresses of each name. If one of those nodes has a cluster,
+    /// it joins that cluster. Otherwise, the nodes elect a founder once at least this many are running, and they are more than half of the
+    /// listed nodes. Zero turns that off.
     /// </summary>
     [Setting(
         "Number of nodes that found the cluster together. All can then have the same --join: the addresses of all, or one DNS name for "
@@ -203,7 +211,7 @@ public record RuntimeOptions
     )]
     public IReadOnlyList<string> DropSecurity { get; init; } = [];
 
-    /// <summary>Whether the HTTP port of <c>ww start</c> asks for tokens; null if there is none.</summary>
+    /// <summary>Whether the HTTP port of <c>ww start</c> asks for tokens; null if there is no HTTP port.</summary>
     internal bool? HasHttpLogin { get; init; }
 
     /// <summary>Labels for queries. Keys must not contain '='.</summary>
@@ -238,7 +246,8 @@ public record RuntimeOptions
 
     /// <summary>
     /// The rate at which this node sends snapshots, in bytes per second, for all members together, so that capacity remains for everything
-    /// else. The default is half of a gigabit link. Below 1 MiB, a snapshot may be older than the log before it has arrived.
+    /// else. The default is half of a gigabit link. Below 1 MiB per second, the leader may compact its log past a snapshot before that
+    /// snapshot has arrived.
     /// </summary>
     [Setting(
         "Rate at which this node sends snapshots, in bytes per second, for all members together, and for all backups together.",
@@ -266,8 +275,8 @@ public record RuntimeOptions
     internal MemoryBudget Budget => MemoryBudget.Of(MemoryBudgetBytes);
 
     /// <summary>
-    /// Bytes of memory for the payloads of queued messages, and for keys with their values. Others are in files of the data folder.
-    /// The node uses at most a fifth of its budget for them.
+    /// The size in bytes of the memory cache for message payloads, keys and values. Data that does not fit is read from files in the data
+    /// folder. The cache takes at most a fifth of the node's memory budget.
     /// </summary>
     [Setting("Memory for queued messages, keys and values. The others are in files of the data folder.", Min = "1MiB", Max = "1TiB")]
     public long PayloadCacheBytes { get; init; } = 256 << 20;
@@ -280,8 +289,9 @@ public record RuntimeOptions
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// After all nodes were stopped for six hours or more, retention and expiry do not count that time for this long. It may come from a wrong
-    /// clock, which can be corrected meanwhile. Zero lets it count at once.
+    /// The grace period after the whole cluster appears to have been stopped for six hours or more. During it, retention and expiry ignore
+    /// the downtime, because the gap may come from a wrong clock that an operator can still correct. With zero, the downtime counts at
+    /// once.
     /// </summary>
     [Setting(
         "For how long a stop of over six hours deletes nothing, in case the clock is wrong. 0 turns that off.",
@@ -305,7 +315,7 @@ public record RuntimeOptions
     /// <summary>
     /// How long a node that was never a member tries to reach the configured peers if none of them answers, as on a busy machine. Each
     /// attempt has a longer timeout than the last, starting with <see cref="DialTimeout"/>. If the connections are refused, the node gives
-    /// up, unless members find it within <see cref="FoundAfter"/>, because it is a machine of theirs that lost its disk.
+    /// up, unless members find it within <see cref="FoundAfter"/>, as they do if it is a former member that lost its disk.
     /// </summary>
     [Setting(
         "How long to try to join at the first start while no configured peer answers. "
@@ -358,7 +368,7 @@ public record RuntimeOptions
     /// </summary>
     public ISessionPolicy SessionPolicy { get; init; } = SessionPolicies.AllowAll;
 
-    /// <summary>Bytes of blobs on the disk of the node. What pinned blobs leave of it is a cache.</summary>
+    /// <summary>The maximum bytes of blobs on the node's disk. The space that pinned blobs do not use serves as a cache.</summary>
     [Setting("Size of the blobs on the disk of the node. What pinned blobs leave of it is a cache.", Min = "0")]
     public long BlobBytesMax { get; init; } = 4L << 30;
 
@@ -380,7 +390,8 @@ public record RuntimeOptions
     /// <summary>Converts a data folder of a format that only <c>Wetware.Host</c> reads, before the node opens it.</summary>
     internal virtual void MigrateFolder(ILogger logger, CancellationToken cancellationToken)
     {
-        // The log refuses an old format by itself. But without one, the node would take the folder for empty.
+        // Opening the log already fails for an old format. But an interrupted migration can leave no log at all, and the node would then
+        // mistake the data folder for an empty one.
         var log = Path.Combine(DataFolder, "log");
         if (!Directory.Exists(log) && Directory.Exists(log + ".migrated"))
         {
@@ -501,7 +512,7 @@ public record RuntimeOptions
         );
         Require(Votes || Machines.Count == 0, "a node without a vote cannot host Machines; it can call them without registering them");
         Require(
-            // Earlier releases allowed own services with these two names. Such a service takes the place of the node's.
+            // Earlier releases let applications use these three names. Such a service replaces the built-in one.
             Services.All(static service =>
                 service.Name is ServiceNames.Machines or ServiceNames.Http or ServiceNames.Detach
                 || (service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))

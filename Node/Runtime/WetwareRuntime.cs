@@ -163,13 +163,13 @@ public class WetwareRuntime : IAsyncDisposable
     }
 
     /// <summary>
-    /// Reads the policy file and the certificate of this node again within a second, even if the files seem unchanged. An invalid one is
-    /// logged, and the last one stays. <c>ww start</c> calls it on SIGHUP.
+    /// Reads the policy file and the certificate of this node again within a second, even if the files seem unchanged. An invalid file is
+    /// logged, and its last valid content stays in use. <c>ww start</c> calls it on SIGHUP.
     /// </summary>
     public void Reload() => _supervisor.Running?.Reload();
 
     /// <summary>Stops gracefully: hands its Raft votes to other members, waits for work in progress, and closes the log.</summary>
-    /// <param name="cancellationToken">Cuts the grace short.</param>
+    /// <param name="cancellationToken">Ends the graceful phase early.</param>
     public Task StopAsync(CancellationToken cancellationToken = default) => _supervisor.StopAsync(cancellationToken);
 
     /// <summary>Stops the node.</summary>

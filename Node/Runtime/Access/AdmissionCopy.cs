@@ -38,7 +38,7 @@ internal sealed class AdmissionCopy(
     /// <summary>Whether there is nothing to copy, because every peer belongs to the cluster.</summary>
     public bool IsOpen => admission.IsOpen;
 
-    /// <summary>Answers another node.</summary>
+    /// <summary>Answers another node's request for the statements and the policy.</summary>
     public async ValueTask AnswerAsync(CallContext<Protocol.Wire.Consensus.AdmissionParams.Reader, Results.Builder> call)
     {
         var knowsPolicy = isReady();

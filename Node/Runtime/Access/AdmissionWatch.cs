@@ -90,7 +90,8 @@ internal sealed class AdmissionWatch(
         }
         catch (Exception failure) when (failure is TimeoutException or WetwareException { Reason: FailureReason.Unavailable })
         {
-            // This node's consensus is busy or has stopped, which it reports itself. Save anyway: an earlier read may have ended late.
+            // This node's consensus is busy or has stopped, which it reports itself. Save anyway: a read that timed out in an earlier round
+            // may have completed since.
             Save();
         }
         finally

@@ -110,8 +110,8 @@ internal sealed class Authorities(string ns, PeerId first)
     }
 
     /// <summary>
-    /// Keeps a statement of an unknown key until one proves that the configured first key is a successor. Then it returns the
-    /// successions and revocations of the earlier keys, which now take effect.
+    /// Buffers a statement that an unknown key has signed, until a succession proves that the configured key descends from an earlier key.
+    /// Then returns the successions and revocations of the earlier keys, which take effect. Until then, returns an empty list.
     /// </summary>
     private List<Statement> Inherit(Statement statement)
     {

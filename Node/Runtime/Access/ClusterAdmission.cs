@@ -74,7 +74,9 @@ internal sealed class ClusterAdmission : IAdmission
     public bool Counts(MembershipCertificate certificate) =>
         NeedsCertificate(certificate.Peer) && Authorities.IndexOf(certificate.Issuer) >= 0;
 
-    /// <summary>Whether a certificate replaces another one of its peer, which may be null.</summary>
+    /// <summary>
+    /// Whether a certificate should replace <paramref name="other"/>, the known certificate of the same peer. True if none is known.
+    /// </summary>
     public bool Outranks(MembershipCertificate certificate, MembershipCertificate? other) =>
         other is null || Rank(certificate).CompareTo(Rank(other)) > 0;
 
@@ -165,7 +167,10 @@ internal sealed class ClusterAdmission : IAdmission
             : null;
     }
 
-    /// <summary>The namespace is a part of what is signed, so a certificate of another one looks like a forged one.</summary>
+    /// <summary>
+    /// Explains why a certificate was not accepted. The signature covers the namespace, so a certificate for another namespace cannot be
+    /// told from a forged one.
+    /// </summary>
     private string WhyUnknown(ReadOnlySpan<byte> certificate) =>
         !certificate.IsEmpty && Authorities.IndexOf(MembershipCertificate.SignerOf(certificate)) >= 0
             ? $"its certificate is not for this peer in namespace '{_ns}'; see 'ww auth issue --namespace'"

@@ -12,10 +12,10 @@ internal sealed class ClusterPolicy
     /// <summary>The section for all accounts.</summary>
     public const string Anyone = "anyone";
 
-    /// <summary>The start of the sections for roles.</summary>
+    /// <summary>The prefix of the names of role sections.</summary>
     public const string Role = "role";
 
-    /// <summary>The start of the sections for peers.</summary>
+    /// <summary>The prefix of the names of peer sections.</summary>
     public const string Peer = "peer";
 
     private readonly IReadOnlyDictionary<string, SessionGrant> _sections;

@@ -9,8 +9,8 @@ namespace Wetware.Host.Access;
 internal static class Exposure
 {
     /// <summary>
-    /// The address at which others can reach an open node: the first one for other hosts. If there is none, but the operator has chosen
-    /// an open cluster, the first address. Otherwise null.
+    /// The address at which a node without access control is exposed: its first address that other hosts can reach. If there is none but
+    /// the <c>Open</c> option is set, its first listen address. Otherwise null.
     /// </summary>
     public static string? Find(RuntimeOptions options) => FindPublic(options) ?? (options.Open ? options.Listen[0] : null);
 

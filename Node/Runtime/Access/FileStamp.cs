@@ -5,7 +5,7 @@ namespace Wetware.Host.Access;
 /// </summary>
 internal readonly record struct FileStamp(DateTime Written, long Length)
 {
-    /// <summary>The default if the file cannot be read.</summary>
+    /// <summary>Reads the stamp of a file. Returns the default value if the file cannot be read.</summary>
     public static FileStamp Of(string path)
     {
         if (!File.Exists(path))

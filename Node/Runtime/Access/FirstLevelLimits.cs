@@ -12,7 +12,10 @@ internal static class FirstLevelLimits
     private static readonly string[] s_times = ["", "ms", "s", "m", "h", "d"];
     private static readonly string[] s_sizes = ["", "KiB", "MiB", "GiB", "TiB"];
 
-    /// <summary>The grant in a spelling that every release reads as level 1 does; null if level 1 refuses it.</summary>
+    /// <summary>
+    /// Rewrites a grant in a canonical spelling, so that every release gives it the value that level 1 does. Returns null if level 1 cannot
+    /// parse it.
+    /// </summary>
     public static string? Read(string grant)
     {
         var isLimit =

@@ -67,7 +67,7 @@ internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> li
             : WithoutPolicy;
     }
 
-    /// <summary>Says what decided about the rights of an account, for people.</summary>
+    /// <summary>Returns a human-readable description of the rule that determined an account's rights.</summary>
     public string Explain(in PeerId peer, MembershipCertificate? certificate)
     {
         var roles = certificate?.Roles ?? [];
@@ -79,11 +79,13 @@ internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> li
             : "the default for clients";
     }
 
-    /// <summary>Whether one of the roles has all rights, with every policy.</summary>
+    /// <summary>Whether the roles include node or admin, which have all rights regardless of the policy.</summary>
     public static bool HasAll(IReadOnlyList<string> roles) =>
         roles.Contains(MembershipCertificate.NodeRole) || roles.Contains(MembershipCertificate.AdminRole);
 
-    /// <summary>A listed peer is a node, unless the policy has a section for it.</summary>
+    /// <summary>
+    /// Whether a peer has all rights. A peer in the allow list counts as a node and has them, unless the policy has a section for it.
+    /// </summary>
     private bool IsTrusted(in PeerId peer, IReadOnlyList<string> roles, ClusterPolicy? policy) =>
         _isOpen || HasAll(roles) || (listed.Contains(peer) && policy?.Names(peer) != true);
 }

@@ -16,7 +16,7 @@ internal sealed class PolicyReader
     /// <summary>The largest policy, in bytes: thousands of lines. It is stored as one message in the replicated state.</summary>
     public const int BytesMax = 64 << 10;
 
-    /// <summary>The largest file of a policy. It holds the largest policy in any encoding.</summary>
+    /// <summary>The maximum size of a policy file in bytes, enough for the largest policy in any text encoding.</summary>
     private const int FileBytesMax = 512 << 10;
 
     private readonly string _source;

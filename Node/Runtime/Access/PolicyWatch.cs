@@ -78,7 +78,8 @@ internal sealed class PolicyWatch
         }
         else if (folder.WasUsed && options.Authority is null)
         {
-            // Without certificates, nodes cannot be told from clients, and must not wait for each other.
+            // Start without a policy. Without certificates, nodes cannot be told from clients, so making logins wait for the replicated
+            // policy would leave the nodes waiting for each other.
             rules.Adopt(null);
         }
     }
@@ -100,7 +101,7 @@ internal sealed class PolicyWatch
 
         try
         {
-            // The first time, the state of this replica may not contain the policy yet.
+            // The first read is linearizable, because this replica may not have received the policy yet.
             var (text, next) = await book.ReadAsync(_stored.Version, isLinear: !_rules.IsKnown).ConfigureAwait(false);
             Invariant.Check(next >= _stored.Version);
             _stored = text is null ? _stored : new(text, next);
@@ -251,7 +252,10 @@ internal sealed class PolicyWatch
         }
     }
 
-    /// <summary>Reads a file that has changed. While it is written, it is empty or cut off for a moment.</summary>
+    /// <summary>
+    /// Reloads the policy file after a change. Throws if the file is empty or has lost a listed peer's section, because a file that is
+    /// being written can be truncated for a moment.
+    /// </summary>
     private ClusterPolicy ReadAgain(string file)
     {
         var policy = PolicyReader.RequireContent(PolicyReader.ReadFile(file, _services));

@@ -12,7 +12,10 @@ internal static partial class SecondLevelLimits
     public static bool CanRead(string grant) =>
         FirstLevelLimits.Read(grant) is not null || !LaterSpelling().IsMatch(grant.Split('=', 2)[1]);
 
-    /// <summary>In order: <c>1 000</c>, <c>10,00,000</c>, <c>1,024Mi</c>, <c>2 megabytes</c>, <c>1h, 2m</c> and <c>1h and 2m</c>.</summary>
+    /// <summary>
+    /// Matches the spellings that level 2 cannot parse. In the order of the alternatives: <c>1 000</c>, <c>10,00,000</c>, <c>1,024Mi</c>,
+    /// <c>2 megabytes</c>, <c>1h, 2m</c> and <c>1h and 2m</c>.
+    /// </summary>
     [GeneratedRegex(
         @"\d[\s'\u2019]\d|,\d\d,|^\D*\d+,\d{3}\s*[a-z]i|[aio]byte|,\s|and\s",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,

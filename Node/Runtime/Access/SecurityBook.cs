@@ -80,7 +80,7 @@ internal sealed class SecurityBook(
             };
 
     /// <summary>
-    /// Stores the record of this node, if the state says something else. A cluster that refuses writes still gets its backup.
+    /// Stores this node's security record if the replicated one differs. If the cluster refuses the write, the backup still proceeds.
     /// </summary>
     /// <exception cref="WetwareException">There is no leader.</exception>
     public async Task SaveAsync(CancellationToken cancellationToken)

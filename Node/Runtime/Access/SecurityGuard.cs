@@ -29,7 +29,7 @@ internal sealed class SecurityGuard
     private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Compares the options with what the files of the folder remember.</summary>
-    /// <exception cref="WetwareOptionsException">One is missing.</exception>
+    /// <exception cref="WetwareOptionsException">A security option of an earlier start is missing.</exception>
     /// <exception cref="StorageException">The record cannot be read, or is damaged.</exception>
     public SecurityGuard(RuntimeOptions options, DataFolder folder, FolderHistory history, PeerKey key, ILogger logger)
     {
@@ -47,12 +47,16 @@ internal sealed class SecurityGuard
     /// <summary>The values of <see cref="RuntimeOptions.DropSecurity"/>.</summary>
     public static IReadOnlyList<string> Droppable => [Authority, Policy, HttpLogin];
 
-    /// <summary>Fails if the node has tried to join a cluster that it would open.</summary>
+    /// <summary>
+    /// A task that fails if the node was stopped from joining a cluster because its own options would weaken that cluster's access control.
+    /// </summary>
     public Task Refused => _refused.Task;
 
     private bool IsOpened => !_now.IsClosed && (_options.Open || _stored?.IsOpened == true);
 
-    /// <summary>Whether the node of a folder has run in a closed cluster. A damaged record counts as that.</summary>
+    /// <summary>
+    /// Whether the data folder was used in a closed cluster (one that admits only known keys). True if the record is damaged.
+    /// </summary>
     public static bool WasClosed(DataFolder folder)
     {
         try

@@ -4,7 +4,7 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// The security options that a node has run with, as far as leaving one out would let more peers in. The data folder and backups store it
+/// Records those security options of a node whose omission at a later start would let more peers in. The data folder and backups store it
 /// as lines of text. <see cref="RuntimeOptions.Insecure"/> is not among them, because leaving it out turns TLS on.
 /// </summary>
 internal sealed record SecurityRecord

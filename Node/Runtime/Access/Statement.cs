@@ -14,7 +14,7 @@ namespace Wetware.Host.Access;
 /// <param name="Bytes">The signed statement.</param>
 internal sealed record Statement(PeerId Signer, PeerId Peer, bool IsRevocation, bool IsMutual, ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>Equal for statements that mean the same, whose signatures can differ.</summary>
+    /// <summary>A deduplication key: equal for statements with the same meaning, even if their signatures differ.</summary>
     public string Key => $"{Signer} {(IsRevocation ? "revokes" : "names")} {Peer}";
 
     /// <summary>Parses a statement for a cluster; null if it is malformed or forged.</summary>

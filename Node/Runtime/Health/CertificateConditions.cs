@@ -74,7 +74,7 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
     private static bool EndsSoon(MembershipCertificate certificate, DateTimeOffset now) =>
         certificate.End >= now && certificate.End - now <= CertificateLimits.Warning;
 
-    /// <summary>Such as "the certificates of the clients A and B expire from 2031-01-02 03:04:05Z on".</summary>
+    /// <summary>Formats a message such as "the certificates of the clients A and B expire from 2031-01-02 03:04:05Z on".</summary>
     private static string Describe(string noun, List<(string Name, DateTimeOffset End)> all, bool isPast)
     {
         var names = string.Join(

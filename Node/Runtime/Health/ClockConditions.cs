@@ -7,7 +7,7 @@ namespace Wetware.Host.Health;
 /// <summary>The conditions of the cluster's clock, and of this node's.</summary>
 internal static class ClockConditions
 {
-    /// <summary>The smallest difference that is reported.</summary>
+    /// <summary>The smallest clock difference that is reported, in milliseconds.</summary>
     private const long MillisecondsMin = 60_000;
 
     public static IEnumerable<HealthCondition> Of(ClockReading reading, NodeId self)

@@ -36,7 +36,9 @@ internal static class ConditionText
             ? $"{NoLeader}: {causes.Replace(NoLeader + ": ", "", StringComparison.Ordinal)}"
             : null;
 
-    /// <summary>The reason for a caller without a login. Other messages can have names, paths and exceptions of the application.</summary>
+    /// <summary>
+    /// The reason that is shown to unauthenticated callers. The full messages can contain names, paths and exceptions of the application.
+    /// </summary>
     public static string PublicReason(HealthCondition cause) =>
         cause switch
         {
@@ -47,7 +49,7 @@ internal static class ConditionText
             _ => $"{cause.Kind}; see 'ww status'",
         };
 
-    /// <summary>Returns null for no parts.</summary>
+    /// <summary>Joins texts with semicolons; null if there are none.</summary>
     public static string? Join(IEnumerable<string> parts) => parts.ToList() is [_, ..] all ? string.Join("; ", all) : null;
 
     public static bool IsNoted(HealthCondition condition) =>

@@ -9,10 +9,13 @@ namespace Wetware.Host.Health;
 /// <summary>The conditions of one replica of a Raft group.</summary>
 internal static class GroupConditions
 {
-    /// <summary>Committed entries that a ready node may not have applied. A busy node is a few batches behind at any moment.</summary>
+    /// <summary>
+    /// The maximum number of committed but unapplied entries at which a node still counts as ready. A busy node is always a few batches
+    /// behind.
+    /// </summary>
     private const ulong UnappliedEntriesMax = 50_000;
 
-    /// <summary>Safe for concurrent use.</summary>
+    /// <summary>Returns the health conditions of a replica. Safe for concurrent use.</summary>
     public static IEnumerable<HealthCondition> Of(RaftGroup group)
     {
         var status = group.Status;

@@ -1,6 +1,6 @@
 namespace Wetware.Host.Health;
 
-/// <summary>The conditions of a node in one word. The names are sent in a header of the probes.</summary>
+/// <summary>The overall health of a node. The names are sent in an HTTP header of the health probes.</summary>
 internal enum HealthState
 {
     /// <summary>No condition is worse than a warning.</summary>

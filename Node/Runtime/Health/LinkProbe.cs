@@ -22,10 +22,12 @@ namespace Wetware.Host.Health;
 /// </remarks>
 internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
 {
-    /// <summary>More than a jumbo frame holds, so that the message fills packets of any size.</summary>
+    /// <summary>The size of the large test message. It exceeds a jumbo frame, so the message fills packets at any MTU.</summary>
     public const int LargeBytes = 16 << 10;
 
-    /// <summary>The addresses of a member that are tried. A host with many interfaces announces each.</summary>
+    /// <summary>
+    /// The maximum number of a member's addresses that are probed. A host announces an address for each of its interfaces.
+    /// </summary>
     private const int AddressesMax = 8;
 
     /// <summary>How many times longer than the small check the full one may take on a sound link: seven round trips against two.</summary>
@@ -39,7 +41,9 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
     /// </summary>
     private static readonly TimeSpan s_headStart = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>The verdicts on single addresses, the most telling one first.</summary>
+    /// <summary>
+    /// The precedence of the results for a member's addresses. The first state that any address has becomes the state of the link.
+    /// </summary>
     private static readonly LinkState[] s_precedence =
     [
         LinkState.Up,
@@ -107,7 +111,7 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
             );
     }
 
-    /// <summary>Returns null if a running process has answered.</summary>
+    /// <summary>Runs the small check. Returns the fault that it found, or null if a running process has answered.</summary>
     private async Task<LinkHealth?> CheckSmallAsync(EndPoint endPoint, Multiaddr at, CancellationToken limit)
     {
         var isConnected = false;
@@ -137,7 +141,7 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
         }
         catch (Exception failure) when (failure is SocketException or IOException)
         {
-            // A reset is an answer too.
+            // A TCP reset on an established connection also shows that a process is running.
             return isConnected ? null : Classify(member, at, failure);
         }
     }
@@ -168,7 +172,7 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
         public FullCheck(PeerPool pool, NodeId member, PeerId peer, Multiaddr address, CancellationToken limit) =>
             Result = RunAsync(pool, member, peer, address, limit);
 
-        /// <summary>Null if the time has run out.</summary>
+        /// <summary>The result of the check; null if it timed out.</summary>
         public Task<LinkHealth?> Result { get; }
 
         /// <summary>The step that the check is waiting for, or was waiting for when it ended.</summary>

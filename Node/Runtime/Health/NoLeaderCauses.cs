@@ -93,7 +93,9 @@ internal static class NoLeaderCauses
         return counts.Count == 0 ? "" : $" ({string.Join(", ", counts)})";
     }
 
-    /// <summary>Null if a condition has no bearing on the election.</summary>
+    /// <summary>
+    /// Ranks a condition as a cause of the missing leader, where lower is more decisive; null if it does not affect elections.
+    /// </summary>
     private static int? RankOf(HealthCondition condition) =>
         condition switch
         {

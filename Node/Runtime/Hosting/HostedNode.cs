@@ -12,7 +12,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Hosting;
 
-/// <summary>A node that starts and stops with the host. If it ends by itself, the host stops.</summary>
+/// <summary>A node that starts and stops with the host. If the node fails for good, it stops the host.</summary>
 internal sealed class HostedNode : HostedConnection
 {
     private readonly Func<RuntimeOptions> _options;

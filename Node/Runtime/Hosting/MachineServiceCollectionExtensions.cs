@@ -111,6 +111,8 @@ public static class MachineServiceCollectionExtensions
         }
     }
 
-    /// <param name="Bind">Returns the registration. Without services, it can be checked, but creates no machine.</param>
+    /// <param name="Bind">
+    /// Returns the registration. With a null service provider, the registration can be validated, but cannot create a machine.
+    /// </param>
     private sealed record Added(Func<IServiceProvider?, MachineRegistration> Bind);
 }

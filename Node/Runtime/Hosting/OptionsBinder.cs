@@ -9,7 +9,9 @@ namespace Wetware.Host.Hosting;
 /// </summary>
 internal static class OptionsBinder
 {
-    /// <summary>Sets the values of a section in a record, to which no other code may have a reference.</summary>
+    /// <summary>
+    /// Binds a configuration section to an options record in place, so no other code may hold a reference to that record.
+    /// </summary>
     /// <exception cref="WetwareOptionsException">The section contains an unknown name or an invalid value.</exception>
     public static TOptions Bind<TOptions>(IConfiguration section, TOptions options)
         where TOptions : RuntimeOptions

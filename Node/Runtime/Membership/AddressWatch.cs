@@ -10,7 +10,7 @@ internal sealed class AddressWatch(Func<IReadOnlyList<Multiaddr>> announced, Act
 {
     private IReadOnlyList<Multiaddr> _last = announced();
 
-    /// <summary>Compares with the last time.</summary>
+    /// <summary>Reads the current addresses, and reports them if they have changed since the last call.</summary>
     public void Look()
     {
         try
@@ -25,8 +25,8 @@ internal sealed class AddressWatch(Func<IReadOnlyList<Multiaddr>> announced, Act
         }
         catch (Win32Exception)
         {
-            // The system cannot answer now. The next check tries again. The base type of NetworkInformationException
-            // keeps a node on loopback from loading that assembly.
+            // The system cannot list its addresses now, and the next check tries again. This catches the base type of
+            // NetworkInformationException, so that a node on loopback never loads that exception's assembly.
         }
     }
 }

@@ -13,7 +13,10 @@ namespace Wetware.Host.Membership;
 /// <param name="advertised">The addresses of this node. If all are behind relays, it expects no datagram, and does not warn.</param>
 internal sealed class DatagramWatch(ILogger logger, IEnumerable<Multiaddr> advertised)
 {
-    /// <summary>Milliseconds from a sent datagram until one must have arrived. Records live several times as long.</summary>
+    /// <summary>
+    /// If no datagram arrives within this many milliseconds after one was sent, the node concludes that it receives none. Gossip records
+    /// live several times as long, so they do not expire meanwhile.
+    /// </summary>
     private const ulong SilenceMs = 3_000;
 
     /// <summary>
@@ -24,7 +27,7 @@ internal sealed class DatagramWatch(ILogger logger, IEnumerable<Multiaddr> adver
     /// <summary>The maximum number of peers that get their gossip over connections on request. Further ones are sent datagrams.</summary>
     private const int PeersMax = 1_024;
 
-    /// <summary>Frames that arrive over connections, with no datagram between them, before an operator is told.</summary>
+    /// <summary>The number of frames that arrive over connections, with no datagram in between, after which a warning is logged.</summary>
     private const int FramesBeforeWarning = 20;
 
     private readonly Lock _gate = new();
@@ -54,7 +57,9 @@ internal sealed class DatagramWatch(ILogger logger, IEnumerable<Multiaddr> adver
         }
     }
 
-    /// <summary>Called for each frame that arrives over a connection. An empty one asks for the answers to come the same way.</summary>
+    /// <summary>
+    /// Called for each frame that arrives over a connection. An empty frame is the peer's request to get its gossip over connections too.
+    /// </summary>
     public void Receive(in PeerId peer, bool isRequest, ulong now)
     {
         lock (_gate)

@@ -24,7 +24,7 @@ internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
     /// <summary>How long each of the two steps may delay a start. Nodes that do not answer in this time are ignored.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
-    /// <summary>Returns if no such process was found.</summary>
+    /// <summary>Searches for another process with this node's identity, and throws if it finds one.</summary>
     /// <param name="known">The addresses of nodes of the cluster.</param>
     /// <param name="cancellationToken">Ends the search.</param>
     /// <exception cref="WetwareException">There is such a process.</exception>
@@ -47,7 +47,7 @@ internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
             }
         }
 
-        // On a busy host, the first handshakes of a process can use up the time of the first step.
+        // The second step gets its own timeout: on a busy host, a process's first handshakes can use up the whole timeout of the first.
         using var second = cancellationToken.WithTimeout(s_patience, pool.Time);
         foreach (var address in places)
         {

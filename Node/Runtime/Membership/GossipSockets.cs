@@ -98,7 +98,9 @@ internal sealed class GossipSockets(NodeNetwork network, TimeProvider time) : IA
         _stop.Dispose();
     }
 
-    /// <summary>Has its own thread. Waking the thread pool for each datagram would cost an idle node more than the gossip.</summary>
+    /// <summary>
+    /// Receives datagrams on a dedicated thread. Waking the thread pool for each datagram would cost an idle node more than the gossip.
+    /// </summary>
     private void Receive(Socket socket, Action<ReadOnlySpan<byte>> frames, BootLoop? boot)
     {
         var buffer = new byte[DatagramBytesMax];

@@ -56,7 +56,7 @@ internal sealed class TableView(RoutingSnapshot first)
         return false;
     }
 
-    /// <summary>The addresses of all members but one.</summary>
+    /// <summary>The addresses of all members except <paramref name="peer"/>.</summary>
     public IReadOnlyList<Multiaddr> AddressesBut(in PeerId peer)
     {
         var addresses = new List<Multiaddr>();

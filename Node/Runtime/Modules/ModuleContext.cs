@@ -96,8 +96,8 @@ public sealed class ModuleContext
     public ReservedKeys OpenStaleKeys(string space) => _node.First.Of(Checked(space), isLinear: false);
 
     /// <summary>
-    /// Calls an action if a key of <see cref="OpenKeys"/> exists in this node's replica, and after it has changed, until the token is
-    /// canceled. Several changes can share a call. It does not poll.
+    /// Watches a key of <see cref="OpenKeys"/> in this node's replica until the token is canceled. Calls the action at the start if the key
+    /// exists, and then after changes. Several changes can share a call. It does not poll.
     /// </summary>
     public Task WatchKeyAsync(string space, string key, Action changed, CancellationToken cancellationToken)
     {

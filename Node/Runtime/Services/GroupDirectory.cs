@@ -13,7 +13,7 @@ namespace Wetware.Host.Services;
 /// cache of them. Safe for concurrent use.
 /// </summary>
 /// <param name="keys">The keys, read linearizably.</param>
-/// <param name="localKeys">The same keys, as far as this node has them.</param>
+/// <param name="localKeys">The same keys, read from this node's possibly stale replica.</param>
 internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys) : IGroupPlaces
 {
     /// <summary>The namespace of the reserved keys.</summary>
@@ -22,7 +22,9 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys) 
     /// <summary>The start of the keys of places. The number of the group follows.</summary>
     public const string Prefix = "places/";
 
-    /// <summary>Entries that one command changes, so that it stays within the limit for operations.</summary>
+    /// <summary>
+    /// The maximum number of directory entries that one command changes, so that it stays within the limit on operations per transaction.
+    /// </summary>
     private const int ChangesMax = 1_024;
 
     private readonly Lock _gate = new();
@@ -50,7 +52,7 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys) 
     }
 
     /// <summary>Stores entries, together with further operations.</summary>
-    /// <returns>False if one has changed since it was read, or if one is new while a backup is being opened.</returns>
+    /// <returns>False if an entry has changed since it was read, or if a group would be added while a backup is being opened.</returns>
     public async Task<bool> WriteAsync(IEnumerable<GroupPlace> places, QueueOperation[] more, CancellationToken stop)
     {
         foreach (var part in places.Chunk(ChangesMax))

@@ -29,13 +29,13 @@ internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
     /// </summary>
     private const int BlocksMax = 24;
 
-    /// <summary>Accounts that can use all their permits at once on a node. Then calls wait.</summary>
+    /// <summary>The node has enough permits for this many accounts to use all of theirs at once. Further calls wait.</summary>
     private const int BusyAccountsMax = 8;
 
-    /// <summary>Bytes that a call takes while it waits, and while it is canceled after the end of its connection.</summary>
+    /// <summary>The memory in bytes that is budgeted for one waiting call, including its cancellation when its connection closes.</summary>
     private const int WaitBytes = 4 << 10;
 
-    /// <summary>Bytes of all waiting calls, however large the budget is.</summary>
+    /// <summary>The maximum memory in bytes for all waiting calls, regardless of the node's memory budget.</summary>
     private const long WaitingBytesMax = 256L << 20;
 
     private readonly Shared _shared = shared ?? new(MemoryBudget.Process);

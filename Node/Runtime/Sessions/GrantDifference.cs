@@ -5,7 +5,7 @@ namespace Wetware.Host.Sessions;
 /// <summary>Compares grants by what they allow, not by their texts: <c>queues=a/*</c> adds nothing to <c>queues=*</c>.</summary>
 internal static class GrantDifference
 {
-    /// <summary>What a grant allows and another does not, in the form of policies.</summary>
+    /// <summary>Lists the rights that <paramref name="grant"/> has and <paramref name="other"/> lacks, in policy syntax.</summary>
     public static List<string> Beyond(SessionGrant grant, SessionGrant other, IEnumerable<string> services) =>
         [.. services.Where(grant.Includes).SelectMany(service => Beyond(grant, other, service))];
 

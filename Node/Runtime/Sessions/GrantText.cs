@@ -11,8 +11,9 @@ namespace Wetware.Host.Sessions;
 /// </summary>
 internal static class GrantText
 {
-    /// <summary>The start of the names of queues and topics that only nodes use, for example for revocations, policies and
-    /// crawls.</summary>
+    /// <summary>
+    /// The prefix of the names of queues and topics that only nodes use, for example for revocations, policies and crawls.
+    /// </summary>
     public const string Reserved = "ww/";
 
     /// <summary>Every service of the node.</summary>
@@ -48,7 +49,7 @@ internal static class GrantText
     /// <summary>Changes members and the policy, and copies the state.</summary>
     public const string Change = "change";
 
-    /// <summary>The quota for messages. It grants nothing.</summary>
+    /// <summary>The name of the policy setting for an account's storage quota. It sets a limit, and grants no right.</summary>
     public const string QueueQuota = ServiceNames.Queues + ".bytes-max";
 
     private static readonly Dictionary<string, string[]> s_actions = new(StringComparer.Ordinal)
@@ -132,7 +133,10 @@ internal static class GrantText
         }
     }
 
-    /// <summary>Anchors are compared by their paths below a node, which have no slash at the start.</summary>
+    /// <summary>
+    /// Normalizes the name in a grant. The path of an anchor (a named slot in a node's memory) loses its leading slash, because it is
+    /// compared relative to the node. Other names are unchanged.
+    /// </summary>
     private static string Canonical(string service, string name, string text)
     {
         if (service != ServiceNames.Anchors)

@@ -19,7 +19,7 @@ internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace,
     /// <summary>The services of the modules that the node lacks.</summary>
     public IReadOnlyList<string> Absent { get; init; } = [];
 
-    /// <summary>Writes it into a session.</summary>
+    /// <summary>Writes this identity into the wire form of a session.</summary>
     public void Write(Session.Local.Builder wire)
     {
         wire.SetPeer(HasTextPeerIds ? Encoding.ASCII.GetBytes(Peer.ToString()) : Peer.Bytes);

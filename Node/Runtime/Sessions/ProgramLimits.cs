@@ -5,12 +5,12 @@ using Wetware.Host.Platform.Settings;
 namespace Wetware.Host.Sessions;
 
 /// <summary>The limits for the programs of a session. Null means that only the node's own limits apply. Immutable.</summary>
-/// <param name="CountMax">The number of concurrent programs.</param>
-/// <param name="MemoryBytesMax">Bytes of memory of one program.</param>
+/// <param name="CountMax">The maximum number of concurrent programs.</param>
+/// <param name="MemoryBytesMax">The maximum memory of one program, in bytes.</param>
 /// <param name="WallTimeMax">How long a program can run.</param>
 internal sealed record ProgramLimits(int? CountMax = null, long? MemoryBytesMax = null, TimeSpan? WallTimeMax = null)
 {
-    /// <summary>The names in policies. They are those of the node's own options.</summary>
+    /// <summary>The names of the limits in a policy. They match the names of the node's own options.</summary>
     public const string Count = "count-max";
 
     /// <inheritdoc cref="Count"/>

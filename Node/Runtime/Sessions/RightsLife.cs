@@ -3,9 +3,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Sessions;
 
-/// <summary>The time during which the rights of an account are valid. Safe for concurrent use.</summary>
+/// <summary>The lifetime of an account's rights: signals when they are revoked or changed. Safe for concurrent use.</summary>
 /// <param name="permits">The permits that the account shares with the others of its node.</param>
-// A source without a timer has no resources to release.
+// A CancellationTokenSource without a timer has no resources to release.
 #pragma warning disable CA1001
 internal sealed class RightsLife(AccountLimiter.Shared? permits = null)
 #pragma warning restore CA1001
@@ -20,11 +20,11 @@ internal sealed class RightsLife(AccountLimiter.Shared? permits = null)
     /// <summary>Canceled when the rights stop being valid.</summary>
     public CancellationToken Over => _over.Token;
 
-    /// <summary>The error for those that call afterwards.</summary>
+    /// <summary>The exception for calls that are made after the rights have ended.</summary>
     public WetwareException Denial =>
         _isDisconnected ? new RpcException(RpcErrorType.Disconnected, _reason) : new WetwareException(FailureReason.Denied, _reason);
 
-    /// <param name="reason">The error for those that still call.</param>
+    /// <param name="reason">The error message for later calls.</param>
     public void End(string reason)
     {
         Invariant.Check(reason.Length > 0);

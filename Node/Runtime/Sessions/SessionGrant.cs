@@ -12,7 +12,7 @@ public sealed class SessionGrant
 {
     private readonly bool _isAllBut;
 
-    /// <summary>Sorted and distinct.</summary>
+    /// <summary>The granted services, or the excluded ones if <c>_isAllBut</c> is set. Sorted and distinct.</summary>
     private readonly string[] _names;
 
     /// <summary>The scopes of the services that are limited. Invariant: each of them is granted.</summary>
@@ -126,7 +126,7 @@ public sealed class SessionGrant
     /// <summary>Limits the programs.</summary>
     internal SessionGrant Within(ProgramLimits programs) => new(_isAllBut, _names, _scopes, programs, QueueBytesMax);
 
-    /// <summary>Everything that one of two grants allows.</summary>
+    /// <summary>Returns the union of two grants: everything that either one allows.</summary>
     internal SessionGrant Or(SessionGrant other)
     {
         var names =
@@ -152,12 +152,12 @@ public sealed class SessionGrant
             !Includes(ServiceNames.Processes) ? other.Programs
             : !other.Includes(ServiceNames.Processes) ? Programs
             : Programs.Or(other.Programs);
-        // A grant that names no quota does not lift that of the other.
+        // The larger quota applies. If only one grant has a quota, that quota stays.
         var quota = new[] { QueueBytesMax, other.QueueBytesMax }.Max();
         return new SessionGrant(_isAllBut || other._isAllBut, names, scopes.ToImmutable(), programs, quota);
     }
 
-    /// <summary>Whether another grant includes at least a part of each of these services.</summary>
+    /// <summary>Whether <paramref name="other"/> grants, at least in part, every service that this grant names.</summary>
     internal bool IsWithin(SessionGrant other) => _isAllBut ? !other.IsNone : _names.All(other.Includes);
 
     /// <summary>Whether two grants allow the same.</summary>

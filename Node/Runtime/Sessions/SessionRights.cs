@@ -18,7 +18,7 @@ internal sealed class SessionRights
 
     /// <param name="account">The account.</param>
     /// <param name="grant">What is granted to it.</param>
-    /// <param name="rule">What decided that, for people.</param>
+    /// <param name="rule">A human-readable description of the rule that determined the rights.</param>
     /// <param name="certificate">The certificate of the account; null if it has none.</param>
     /// <param name="permits">The permits that the account shares with the others of its node.</param>
     public SessionRights(
@@ -56,7 +56,7 @@ internal sealed class SessionRights
     /// <summary>The number by which the replicated state knows the account. It is never 0, which means the cluster itself.</summary>
     public uint Number => NumberOf(Account);
 
-    /// <summary>What decided about the rights, for people.</summary>
+    /// <summary>A human-readable description of the rule that determined the rights.</summary>
     public string Rule { get; }
 
     /// <summary>The certificate on which the rights depend; null if there is none.</summary>
@@ -128,7 +128,7 @@ internal sealed class SessionRights
         _grant.LeadsTo(service, action, path) && _part.LeadsTo(service, action, path);
 
     /// <summary>Throws unless the session may perform an action on a named resource of a service.</summary>
-    /// <exception cref="WetwareException">It is not allowed. The message says what decided that.</exception>
+    /// <exception cref="WetwareException">It is not allowed. The message names the rule that applied.</exception>
     public void Require(string service, string action, string name)
     {
         if (!Allows(service, action, name))
@@ -153,7 +153,7 @@ internal sealed class SessionRights
         );
 
     /// <summary>Revokes these rights, so that all objects that were created with them refuse calls.</summary>
-    /// <param name="reason">The error for those that still call.</param>
+    /// <param name="reason">The error message for later calls.</param>
     public void End(string reason) => Life.End(reason);
 
     /// <summary>
@@ -186,7 +186,10 @@ internal sealed class SessionRights
         }
     }
 
-    /// <summary>The right to a queue includes its partitions. Keys belong to the same service, and have none.</summary>
+    /// <summary>
+    /// Whether a grant allows an action on a name. A right to a queue also covers its partitions. That rule does not apply to keys,
+    /// although they belong to the same service.
+    /// </summary>
     private static bool Allows(SessionGrant grant, string service, string action, string name) =>
         grant.Allows(service, action, name)
         || (
@@ -198,7 +201,7 @@ internal sealed class SessionRights
 
     private sealed class Refusing(WetwareException denied) : ICapabilityServer
     {
-        // One exception for all calls would collect their stack traces without a bound.
+        // Create a new exception for each call. A shared instance would accumulate the stack traces of all calls without bound.
         public ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call) =>
             ValueTask.FromException(new WetwareException(denied.Reason, denied.Message));
     }

@@ -7,7 +7,7 @@ namespace Wetware.Host.Sessions;
 /// quarters of it, so that it leaves room for others. Invariant: the total is the sum over all accounts. Safe for concurrent use.
 /// </summary>
 /// <param name="limit">The total.</param>
-/// <param name="units">What it counts, for people.</param>
+/// <param name="units">The name of the unit, for error messages.</param>
 internal sealed class SharedQuota(ExceededLimit limit, string units)
 {
     private readonly Lock _lock = new();

@@ -65,7 +65,10 @@ internal sealed class TerminalServer(
         }
     }
 
-    /// <summary>Returns the client for which a node logs in. Only nodes can do so, because they have checked who the client is.</summary>
+    /// <summary>
+    /// Returns the client on whose behalf a node logs in. Only nodes may do that, because they are trusted to have authenticated the
+    /// client.
+    /// </summary>
     private PeerId ReadClient(PeerId node, ReadOnlySpan<byte> client) =>
         admission.Refuse(node, default, asNode: true) is { } refusal
             ? throw new RpcException($"peer {node} cannot log in for others: {refusal}")

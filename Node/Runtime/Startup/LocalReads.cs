@@ -14,7 +14,7 @@ internal static class LocalReads
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Tries until the replica can answer, through restarts of the node.</summary>
+    /// <summary>Runs a read, and retries it until the replica can answer, even across restarts of the node.</summary>
     public static async Task<TResult> ReadAsync<TMachine, TResult>(
         NodeSupervisor node,
         string name,
@@ -61,7 +61,10 @@ internal static class LocalReads
                 );
     }
 
-    /// <summary>Returns what the read has thrown, which must neither stop the machine nor count as an outage.</summary>
+    /// <summary>
+    /// Runs the read on the machine's thread. Its exception is returned instead of thrown, so that it neither stops the machine nor is
+    /// retried as an outage.
+    /// </summary>
     private static async Task<ExceptionDispatchInfo?> CallAsync(
         (GroupReplica Replica, MachineRunner Runner)? found,
         string name,

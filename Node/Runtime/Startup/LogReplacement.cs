@@ -43,7 +43,10 @@ internal sealed class LogReplacement(
     private const int KeptMax = 3;
     private const int AskedMax = 16;
 
-    /// <summary>How long a node has for the list of groups. It waits for the members that do not answer, such as this one.</summary>
+    /// <summary>
+    /// The timeout for asking another node for the list of groups. It is long, because that node waits for members that do not answer,
+    /// including this node.
+    /// </summary>
     private static readonly TimeSpan s_listing = TimeSpan.FromSeconds(15);
 
     private GroupId[] _needed = [];
@@ -68,7 +71,7 @@ internal sealed class LogReplacement(
             var what = $"the replica of group {diverged} differs from the majority";
             if (!HasRoom || !await DoOthersWorkAsync(what, cancellationToken).ConfigureAwait(false))
             {
-                // The cluster may need the vote and the log of this node, which are sound.
+                // Keep the log and start with it. Only the state has diverged, and the cluster may need this node's vote and log entries.
                 var kept = await start().ConfigureAwait(false);
                 kept.Loop.Find(diverged)?.Mismatch = new(
                     DigestState.Diverged,
@@ -118,7 +121,8 @@ internal sealed class LogReplacement(
 
         Log.LogDamaged(logger, damage, options.JoinTimeout.TotalSeconds);
 
-        // A leader without a majority steps down within two election timeouts, and its followers notice that within two more.
+        // Trust a leader only if it is seen in the same term twice, four election timeouts apart: a leader without a majority steps down
+        // within two timeouts, and its followers notice that within two more.
         var retry = new Retry(options.RaftTick * options.ElectionTicks * 4, options.Clock ?? pool.Time)
         {
             Timeout = options.JoinTimeout,

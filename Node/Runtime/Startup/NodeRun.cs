@@ -25,7 +25,7 @@ namespace Wetware.Host.Startup;
 /// </remarks>
 internal sealed class NodeRun : IAsyncDisposable
 {
-    /// <summary>The interval at which a failed disk is tried.</summary>
+    /// <summary>The interval at which a failed disk is tested again.</summary>
     private static readonly TimeSpan s_diskPause = TimeSpan.FromSeconds(5);
 
     private readonly SessionSwitch _session;

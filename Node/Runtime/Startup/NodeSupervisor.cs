@@ -15,7 +15,7 @@ namespace Wetware.Host.Startup;
 /// Whether the node runs in a .NET generic host. It then restarts after a transient fault, and starts while its peers are down.
 /// </param>
 /// <param name="logger">The logger of the node.</param>
-// A source without a timer has no resources to release.
+// A CancellationTokenSource without a timer has no resources to release.
 #pragma warning disable CA1001
 internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
 #pragma warning restore CA1001
@@ -70,7 +70,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
         return Running ?? throw new WetwareException(FailureReason.Unavailable, Session.Reason);
     }
 
-    /// <summary>Starts the first run. If that fails, there is no other.</summary>
+    /// <summary>Starts the first run. If that fails, the node is not restarted.</summary>
     public async Task StartAsync(RuntimeOptions options, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(Interlocked.Exchange(ref _isBegun, 1) != 0, this);
@@ -94,7 +94,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
         _ = SuperviseAsync(options);
     }
 
-    /// <param name="cancellationToken">Cuts the grace short.</param>
+    /// <param name="cancellationToken">Ends the graceful phase early.</param>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync().ConfigureAwait(false);

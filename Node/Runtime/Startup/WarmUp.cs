@@ -14,7 +14,9 @@ namespace Wetware.Host.Startup;
 /// </summary>
 internal static class WarmUp
 {
-    /// <summary>Starts it, unless the code is compiled already: ahead of time, or for an earlier node.</summary>
+    /// <summary>
+    /// Starts the warm-up, unless the code is already compiled, either ahead of time or for an earlier node in this process.
+    /// </summary>
     public static void Begin()
     {
         var compiled = JitInfo.GetCompiledMethodCount(currentThread: true);
@@ -24,11 +26,14 @@ internal static class WarmUp
         }
     }
 
-    /// <summary>Works in the order in which the node needs the code.</summary>
+    /// <summary>Exercises the write path, in the order in which a starting node needs the code.</summary>
     /// <returns>Whether the message was published.</returns>
     public static bool Run() => Publish() & Commit();
 
-    /// <summary>Not inlined, because its first call also shows whether this assembly is compiled just in time.</summary>
+    /// <summary>
+    /// Whether there is a second core for the warm-up. It is not inlined, because the caller checks whether this call triggers the JIT, to
+    /// learn whether the assembly was compiled ahead of time.
+    /// </summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static bool HasSpareCore() => Environment.ProcessorCount > 1;
 

@@ -18,7 +18,7 @@ namespace Wetware.Host.Control.Backup;
 /// </param>
 internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)> Operations, bool IsProven)
 {
-    /// <summary>Returns null unless the entry is still a transaction.</summary>
+    /// <summary>Locates the damage in an entry. Returns null if the entry cannot be parsed as a transaction.</summary>
     public static EntryDamage? Locate(in DamagedEntry damaged)
     {
         var data = damaged.Remains.Data;

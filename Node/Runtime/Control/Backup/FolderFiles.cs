@@ -16,15 +16,15 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Control.Backup;
 
-/// <summary>Checks the files of a data folder beside its log and its key.</summary>
-/// <param name="found">Receives the content.</param>
+/// <summary>Checks the files of a data folder other than its log and its key.</summary>
+/// <param name="found">Receives descriptions of what was found.</param>
 /// <param name="problems">Receives the errors.</param>
 /// <param name="progress">Called with the part that is read, the number of bytes read so far, and their total.</param>
 internal sealed class FolderFiles(List<string> found, List<string> problems, Action<string, long, long>? progress)
 {
     public const string KeyName = "identity.pem";
 
-    /// <summary>Checks the files beside the log and the blobs, also while a node uses them, and returns the problems.</summary>
+    /// <summary>Checks all files except the log and the blobs, and returns the problems. It is safe while a node uses the folder.</summary>
     public static IReadOnlyList<string> VerifySmallFiles(string folder, LogIdentity owner, bool hasKey)
     {
         var ns = FindNamespace(folder, owner.Cluster);
@@ -46,7 +46,10 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         return [.. problems.Distinct(StringComparer.Ordinal)];
     }
 
-    /// <summary>The name for which the statements in a folder are signed; null if it is not known. The log has only its hash.</summary>
+    /// <summary>
+    /// Returns the cluster's namespace, which is needed to verify the signed revocations in a folder; null if it is unknown. The log stores
+    /// only a hash of it.
+    /// </summary>
     public static string? FindNamespace(string folder, ulong cluster)
     {
         var ns = ReadSecurity(folder)?.Namespace ?? RuntimeOptions.Default.Namespace;
@@ -166,7 +169,7 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
     /// <param name="folder">The data folder.</param>
     /// <param name="key">The file of the node's key.</param>
     /// <param name="format">The format of its log.</param>
-    /// <param name="hasRevocations">Whether its snapshot has some.</param>
+    /// <param name="hasRevocations">Whether its snapshot contains revocations.</param>
     public void VerifyPresence(string folder, string key, int format, bool hasRevocations)
     {
         var security = Path.Combine(folder, SecurityGuard.FileName);

@@ -37,7 +37,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// <summary>The last entry that the state includes.</summary>
     public LogIndex Last { get; private set; } = new(1);
 
-    /// <summary>The messages of each queue that were removed, because they are damaged.</summary>
+    /// <summary>The number of messages removed as damaged, by queue name.</summary>
     public IReadOnlyDictionary<string, ulong> Lost { get; private set; } = new Dictionary<string, ulong>(StringComparer.Ordinal);
 
     /// <summary>The keys that were removed, because their values are damaged.</summary>

@@ -42,7 +42,7 @@ internal sealed class CertificateBook(
     ILogger logger
 ) : ICertificateBook
 {
-    /// <summary>The name of its reserved keys.</summary>
+    /// <summary>The namespace of the internal keys in which the certificates are stored.</summary>
     public const string Service = "certificates";
 
     private const string Peers = "peer/";
@@ -95,7 +95,9 @@ internal sealed class CertificateBook(
 
     /// <summary>Starts using renewed certificates on this node at once, and stores them if the cluster has a leader.</summary>
     /// <returns>Whether each of them, or a better one, is stored.</returns>
-    /// <exception cref="WetwareException">One was not issued by the newest key of the authority. Then none is used.</exception>
+    /// <exception cref="WetwareException">
+    /// A certificate was not issued by the newest key of the authority. Then none of them is used.
+    /// </exception>
     public async Task<bool> RenewAsync(IEnumerable<ReadOnlyMemory<byte>> signed, CancellationToken cancellationToken)
     {
         MembershipCertificate[] renewals = [.. signed.Select(bytes => Check(bytes.Span))];
@@ -146,7 +148,9 @@ internal sealed class CertificateBook(
         : MembershipCertificate.TryRead(entry.Value.Span, ns, out var certificate) && certificate.Peer == peer ? certificate
         : null;
 
-    /// <summary>One attempt runs at a time. It never fails, because the next round repeats it.</summary>
+    /// <summary>
+    /// Starts an attempt to store the pending certificates, unless one is running. The task never fails; the next round retries.
+    /// </summary>
     private Task StoreAsync(CancellationToken stop)
     {
         lock (_gate)

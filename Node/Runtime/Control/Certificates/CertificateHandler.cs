@@ -57,7 +57,7 @@ internal sealed class CertificateHandler(
             signed[i] = wire[i].ToArray();
         }
 
-        // The signatures and the sync of the file must not stall the connection.
+        // Verify the signatures and sync the file on another thread, so that the connection is not stalled.
         var stop = call.Cancellation;
         call.Results.IsStored = await Task.Run(() => book.RenewAsync(signed, stop), stop).ConfigureAwait(false);
         call.Results.SetOwn((own.Current?.Bytes ?? default).Span);
@@ -69,7 +69,10 @@ internal sealed class CertificateHandler(
         holder.SetCertificate((certificate?.Bytes ?? default).Span);
     }
 
-    /// <summary>Gossip has the newer addresses, but it drops a node whose certificate has expired.</summary>
+    /// <summary>
+    /// Returns the addresses of the nodes that need a certificate. It merges gossip, which has the newer addresses, with the member list,
+    /// because gossip drops a node whose certificate has expired.
+    /// </summary>
     private Dictionary<PeerId, Multiaddr[]> FindNodes()
     {
         var nodes = new Dictionary<PeerId, Multiaddr[]> { [own.Peer] = [] };

@@ -29,7 +29,10 @@ internal sealed class AccessAssessor(
 {
     private const string Reissue = "run 'ww auth renew --clients' with the new key first";
 
-    /// <summary>A node reads a new certificate within a second, and a script may revoke the old key directly after it has written them.</summary>
+    /// <summary>
+    /// How long an assessment waits for nodes to load new certificates. A node takes up to a second, and a script may revoke the old key
+    /// immediately after writing the certificates.
+    /// </summary>
     private static readonly TimeSpan s_reloadMax = TimeSpan.FromSeconds(3);
 
     /// <summary>
@@ -159,7 +162,9 @@ internal sealed class AccessAssessor(
         return [.. effects, .. await AskDependentsAsync(change, stop).ConfigureAwait(false)];
     }
 
-    /// <summary>A mistyped id can be revoked like any other, and the real key then keeps its access.</summary>
+    /// <summary>
+    /// Warns if the peer to revoke is unknown to the cluster. Revoking a mistyped id succeeds, and the intended key keeps its access.
+    /// </summary>
     private IEnumerable<Effect> OfHolder(PeerId peer)
     {
         var subject = $"peer {peer}";

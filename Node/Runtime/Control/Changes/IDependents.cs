@@ -3,7 +3,10 @@ using Wetware.Protocol.Changes;
 
 namespace Wetware.Host.Control.Changes;
 
-/// <summary>Things that depend on a node or on an account, such as detached programs. A module can implement it. Safe for concurrent use.</summary>
+/// <summary>
+/// Assesses how a change affects one kind of resource that depends on a node or an account, such as detached programs. A module can
+/// implement it. Safe for concurrent use.
+/// </summary>
 internal interface IDependents
 {
     /// <summary>The effects of a node's stop, drain or removal on the dependents on that node.</summary>
@@ -13,6 +16,6 @@ internal interface IDependents
     Task<IEnumerable<Effect>> AssessAsync(AccessChange change, CancellationToken stop);
 
     /// <summary>Moves dependents off a drained node, if they do not move by themselves.</summary>
-    /// <exception cref="WetwareException">One has not moved, and a later call may succeed.</exception>
+    /// <exception cref="WetwareException">A dependent has not moved, and a later call may succeed.</exception>
     Task DrainAsync(PeerId node, CancellationToken stop);
 }

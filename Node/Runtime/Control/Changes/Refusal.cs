@@ -9,8 +9,8 @@ internal static class Refusal
     /// <summary>The maximum number of critical effects in the message. A dry run lists the others.</summary>
     private const int NamedMax = 5;
 
-    /// <param name="assessment">The effects, of which one is critical.</param>
-    /// <param name="flag">What confirms them.</param>
+    /// <param name="assessment">The effects, of which at least one is critical.</param>
+    /// <param name="flag">The command-line flag that confirms the change.</param>
     public static string Of(Assessment assessment, string flag)
     {
         var critical = assessment.Effects.Where(static effect => effect.Severity == ConditionSeverity.Critical).ToList();

@@ -46,7 +46,7 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
         }
         catch (Exception failure) when (failure is WetwareException or Capnp.DecodeException)
         {
-            // The consensus reports members that cannot be reached.
+            // Ignore the failure: the Raft layer already reports unreachable members.
             return [];
         }
     }

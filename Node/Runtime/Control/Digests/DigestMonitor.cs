@@ -260,7 +260,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
 
         public bool IsAtRest(GroupStatus status) => _idle == (status.Applied, 2) && AgreesAt(status.Applied, OthersOf(status));
 
-        /// <summary>True once, in the second round without a new entry.</summary>
+        /// <summary>Called once per round. Returns true only in the first round in which the applied index has not advanced.</summary>
         public bool BecomesIdle(LogIndex applied)
         {
             _idle = (applied, _idle.Applied == applied ? Math.Min(_idle.Rounds + 1, 2) : 0);

@@ -9,7 +9,7 @@ namespace Wetware.Host.Control.Digests;
 /// folder, so it disappears when that folder is moved aside for the replacement.
 /// </summary>
 /// <param name="folder">The data folder.</param>
-/// <param name="logger">Learns if the file cannot be changed.</param>
+/// <param name="logger">Logs a failure to change the file.</param>
 internal sealed class DivergenceMarker(DataFolder folder, ILogger logger)
 {
     private readonly SmallFile _file = new(folder, Path.Combine("log", "diverged"));

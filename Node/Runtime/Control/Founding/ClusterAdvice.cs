@@ -13,7 +13,7 @@ internal static class ClusterAdvice
     /// <summary>
     /// The advice for when another cluster has the same name. An empty cluster "gives way": its nodes restart and join the other one.
     /// </summary>
-    /// <param name="kinship">What this cluster is to the other one.</param>
+    /// <param name="kinship">How this cluster is related to the other one.</param>
     /// <param name="own">The id of this cluster.</param>
     /// <param name="other">The id of the other one.</param>
     /// <param name="nodes">The nodes of the other one.</param>

@@ -22,7 +22,7 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Looks for them until the node stops.</summary>
+    /// <summary>Dials the former voters periodically, until the node stops.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (true)
@@ -57,7 +57,7 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
         }
         catch (WetwareException)
         {
-            // There is no node, or another one, which the pool has reported.
+            // Either nothing listens at the address, or a different peer does, which the pool has already reported.
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed class FounderElection(PeerId self, int expected, Func<ulong> new
     /// <summary>Handles the answers of the others.</summary>
     /// <param name="survey">The answers.</param>
     /// <param name="mayVote">False while members of an earlier cluster have time to find this node.</param>
-    /// <returns>Whether this node founds the cluster, and else what it waits for.</returns>
+    /// <returns>Whether this node founds the cluster; if not, also a description of what it waits for.</returns>
     public (bool Founds, string Awaited) Step(FoundingSurvey survey, bool mayVote)
     {
         Forget(survey);

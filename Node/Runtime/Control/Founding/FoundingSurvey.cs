@@ -13,8 +13,10 @@ namespace Wetware.Host.Control.Founding;
 /// <param name="Answers">One for each address at which a node has answered.</param>
 /// <param name="Listed">All addresses; null if a name could not be resolved, so that no address is known to be gone.</param>
 /// <param name="Silent">The number of nodes that have not answered.</param>
-/// <param name="Silence">Why one of them has not.</param>
-/// <param name="Refusal">Why something that listens at an address has not answered. It may be a member.</param>
+/// <param name="Silence">The error of one node that has not answered; null if all have answered.</param>
+/// <param name="Refusal">
+/// The error from an address at which a process listens but refuses this node; null if there is none. That process may be a member.
+/// </param>
 internal sealed record FoundingSurvey(
     IReadOnlyList<(Multiaddr Address, PeerId Peer, FoundingState State)> Answers,
     IReadOnlySet<Multiaddr>? Listed,

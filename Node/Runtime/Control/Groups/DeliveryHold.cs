@@ -36,7 +36,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
         _renewing = RenewAsync();
     }
 
-    /// <summary>Holds a group. Waits for another hold to end.</summary>
+    /// <summary>Pauses the deliveries of a group. If another backup holds the group, waits for that hold to end.</summary>
     /// <exception cref="WetwareException">The group does not answer, or the other hold lasts.</exception>
     public async Task AddAsync(GroupId group, CancellationToken stop)
     {
@@ -56,7 +56,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
         _held.Enqueue(group);
     }
 
-    /// <exception cref="WetwareException">A group was not held all the time.</exception>
+    /// <exception cref="WetwareException">The hold on a group has lapsed at some point.</exception>
     public async Task RequireUnbrokenAsync(CancellationToken stop)
     {
         if ((await Task.WhenAll(_held.Select(group => FindAsync(group, stop))).ConfigureAwait(false)).Contains(0UL))

@@ -22,7 +22,7 @@ namespace Wetware.Host.Control.Groups;
 /// <param name="peers">The other members.</param>
 /// <param name="groups">Carries out commands in any group.</param>
 /// <param name="surveyor">Finds out where the groups are.</param>
-/// <param name="logger">Learns of moves.</param>
+/// <param name="logger">Logs the moves.</param>
 internal sealed class GroupController(
     RaftLoop loop,
     RaftGroup first,

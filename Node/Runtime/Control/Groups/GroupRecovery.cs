@@ -29,7 +29,7 @@ internal sealed class GroupRecovery(
 )
 {
     /// <returns>The member that continues the group.</returns>
-    /// <exception cref="WetwareException">The group does not need it, or cannot be recovered in this way.</exception>
+    /// <exception cref="WetwareException">The group does not need a recovery, or cannot be recovered in this way.</exception>
     public async Task<NodeId> OrderAsync(GroupId id, bool drops, bool isDry, CancellationToken stop)
     {
         Require(id != GroupInfo.First, FailureReason.Invalid, "group 1 has the state of the cluster itself; see 'ww recover --help'");
@@ -75,7 +75,10 @@ internal sealed class GroupRecovery(
         return founder;
     }
 
-    /// <summary>An operator starts the survivor just before the recovery, and it takes a moment to answer.</summary>
+    /// <summary>
+    /// Surveys the replicas, and retries briefly if the group has none. An operator often starts the surviving node just before the
+    /// recovery, and that node takes a moment to answer.
+    /// </summary>
     private async Task<ClusterSurvey> SurveyAsync(GroupId id, bool drops, CancellationToken stop)
     {
         var retry = new Retry(GroupPeers.Patience / 10, groups.Time) { Timeout = 2 * GroupPeers.Patience };

@@ -14,15 +14,16 @@ namespace Wetware.Host.Control.Groups;
 /// <param name="first">Group 1, which every member replicates.</param>
 /// <param name="surveyor">Finds out how far the handover is.</param>
 /// <param name="leaves">Whether the node leaves for good.</param>
-/// <param name="logger">Learns what is at risk.</param>
+/// <param name="logger">Logs the groups that the stop puts at risk.</param>
 internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor surveyor, bool leaves, ILogger logger)
 {
     /// <summary>The maximum number of groups that a warning lists.</summary>
     private const int NamedMax = 10;
 
     /// <summary>
-    /// The surveys that a leaving node repeats if it was ready, but no majority answers. After a partition, Raft can work over the
-    /// connections of the others while this node's own dials still back off, for up to three seconds.
+    /// The maximum number of times that a leaving node, which was ready, asks the members again when no majority answers. After a
+    /// partition, Raft can already work over connections that the other members opened, while this node's own dials still back off for up
+    /// to three seconds.
     /// </summary>
     private const int RepeatsMax = 40;
 
@@ -102,8 +103,8 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
     }
 
     /// <summary>
-    /// Warns if this stop puts a group at risk although the operator expects no outage. That happens with two voters after a surge
-    /// deployment from one copy, or with more voters than copies after a scale-in.
+    /// Warns if this stop puts a group at risk although the operator expects no outage. That happens when a surge deployment of a single
+    /// application instance leaves two voters, or when a scale-in leaves more voters than running instances.
     /// </summary>
     private async Task WarnIfNeededAsync(CancellationToken limit)
     {

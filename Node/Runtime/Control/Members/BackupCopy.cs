@@ -3,7 +3,7 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Members;
 
-/// <summary>An owned reference to the copy of one group, or of all.</summary>
+/// <summary>An owned RPC reference to the backup of one Raft group, or of the whole cluster.</summary>
 /// <param name="Client">Reads it.</param>
 /// <param name="Size">Its size in bytes.</param>
 /// <param name="Index">The index of its first group; zero if it is unknown.</param>

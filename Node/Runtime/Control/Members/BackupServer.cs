@@ -12,7 +12,7 @@ namespace Wetware.Host.Control.Members;
 /// </summary>
 internal sealed class BackupServer(Backups backups, GroupId group, SnapshotReader reader) : Wire.Backup.IServer, IDisposable
 {
-    // The reader has one buffer.
+    // Serializes reads, because the snapshot reader has a single buffer.
     private readonly Lock _gate = new();
 
     /// <summary>Whether the client reads only the data of the snapshot, and not a file with its header and checksums.</summary>

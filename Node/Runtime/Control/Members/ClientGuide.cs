@@ -28,7 +28,9 @@ internal sealed class ClientGuide(
     Authorities authorities
 ) : Guide.IServer
 {
-    /// <summary>Addresses of one node that are passed on, so that a host with many leaves room for the others.</summary>
+    /// <summary>
+    /// The maximum number of addresses of one node that are sent to clients, so that a host with many does not crowd out other nodes.
+    /// </summary>
     private const int AddressesEachMax = 8;
 
     /// <summary>Completes the answer to a login.</summary>

@@ -18,10 +18,14 @@ namespace Wetware.Host.Control.Members;
 internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, GroupPeers peers, GroupRouter queues, BlobService pinned)
     : IDisposable
 {
-    /// <summary>Groups that store their state at the same time, so that clients keep most of the disks.</summary>
+    /// <summary>
+    /// The maximum number of groups that write their snapshots at the same time, so that most disk bandwidth remains for clients.
+    /// </summary>
     private const int OpeningMax = 4;
 
-    /// <summary>The first bytes of the copy of a group. They have its number, index and size, and the checksum of all others.</summary>
+    /// <summary>
+    /// The number of leading bytes that identify a group's copy. They hold its group number, index and size, and a checksum of the rest.
+    /// </summary>
     private const uint HeadBytes = 4096;
 
     private readonly KeptBackup _kept = new(queues.First.Replica.Loop.Jobs.Guard, peers.Time);

@@ -22,7 +22,9 @@ internal sealed class ClusterCut : IDisposable
 
     private const int AttemptsMax = 12;
 
-    /// <summary>Lets the waiting writes through between two attempts. All these delays together outlast an election.</summary>
+    /// <summary>
+    /// The delay between two attempts, which lets the paused writes proceed. All these delays together outlast an election.
+    /// </summary>
     private static readonly TimeSpan s_betweenAttempts = TimeSpan.FromSeconds(0.5);
 
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
@@ -84,8 +86,8 @@ internal sealed class ClusterCut : IDisposable
         }
     }
 
-    /// <summary>Lets the leader of a group store its captured state, and opens that.</summary>
-    /// <exception cref="WetwareException">It is lost, or cannot store the state.</exception>
+    /// <summary>Makes a group's leader store its captured state as a snapshot, and opens that snapshot.</summary>
+    /// <exception cref="WetwareException">The leader is lost, or cannot store the state.</exception>
     public Task<BackupCopy> OpenAsync(GroupId group, CancellationToken stop)
     {
         return CallAsync(_parts[group], Consensus.Limits.BackupTakenWithin, AskAsync, stop);

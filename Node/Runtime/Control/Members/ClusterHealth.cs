@@ -12,7 +12,7 @@ namespace Wetware.Host.Control.Members;
 /// <param name="pool">Opens connections to other nodes.</param>
 internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
 {
-    /// <summary>How long a member has for its report, for which it probes its links.</summary>
+    /// <summary>The timeout for a member's health report. It includes the time that the member takes to probe its links.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(4.5);
 
     /// <summary>How long a direct connection may take before other members are asked to relay one.</summary>

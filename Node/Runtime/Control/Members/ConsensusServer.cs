@@ -227,7 +227,7 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
 
     public async ValueTask MarkLevelAsync(CallContext<Wire.Consensus.MarkLevelParams.Reader, Wire.Consensus.MarkLevelResults.Builder> call)
     {
-        // The syncs must not stall the connection, which carries heartbeats.
+        // Run the disk syncs on another thread, so that they do not stall the connection, which carries heartbeats.
         var level = call.Params.Level;
         await Task.Run(() => handlers.Upgrade.Mark(peer, level), call.Cancellation).ConfigureAwait(false);
     }

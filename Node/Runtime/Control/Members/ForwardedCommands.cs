@@ -65,7 +65,7 @@ internal sealed class ForwardedCommands
         foreach (var command in _commands)
         {
             var reply = PooledBuffer.Rent();
-#pragma warning disable CA2012 // Each is awaited once.
+#pragma warning disable CA2012 // Each ValueTask is awaited once.
             _pending.Add((loop.Prepare(group, command, timeout, new Recipient(reply, resumption), out var prepared), reply));
 #pragma warning restore CA2012
             if (prepared is { } proposal)

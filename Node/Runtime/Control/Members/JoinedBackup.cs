@@ -4,7 +4,7 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Members;
 
-/// <summary>The copies of all groups, one after another. They are released with it.</summary>
+/// <summary>Serves the backups of all Raft groups, concatenated into one file. Disposing it releases them.</summary>
 internal sealed class JoinedBackup(IReadOnlyList<BackupCopy> parts, ulong id, KeptBackup kept) : Wire.Backup.IServer, IDisposable
 {
     public ulong Size { get; } = parts.Aggregate(0UL, static (sum, part) => sum + part.Size);

@@ -13,7 +13,7 @@ namespace Wetware.Host.Control.Members;
 /// <param name="time">The clock.</param>
 internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
 {
-    /// <summary>How long a member waits for a leader that it knows. An election takes a second or two.</summary>
+    /// <summary>How long a member must be without a leader before it accepts unknown senders. An election takes a second or two.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <summary>A leader sends heartbeats more often than this. After a longer pause, the wait starts again.</summary>

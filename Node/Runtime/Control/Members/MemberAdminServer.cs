@@ -15,7 +15,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Control.Members;
 
-/// <summary>The members, for operators. <see cref="MemberScope"/> checks the rights of each call.</summary>
+/// <summary>
+/// Serves operators' calls that inspect and change the cluster's members. <see cref="MemberScope"/> checks the rights of each call.
+/// </summary>
 internal sealed class MemberAdminServer(
     MemberHandler handler,
     ClusterHealth health,
@@ -89,7 +91,7 @@ internal sealed class MemberAdminServer(
         var change = call.Params.Change;
         return change.Which switch
         {
-            // An absent change reads as an empty policy.
+            // Check HasChange: a missing change would decode as an empty policy, and so remove the cluster's policy.
             AdminChange.Which.Policy when call.Params.HasChange => new(
                 guard.SetPolicyAsync(PeerText.Read(change.Policy), isForced: true, call.Cancellation)
             ),

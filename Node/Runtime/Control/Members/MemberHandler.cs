@@ -29,7 +29,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
-    /// <summary>Whether nodes that want to be members can be reached.</summary>
+    /// <summary>Checks whether nodes that want to be members can be reached.</summary>
     public DialBackCheck DialBackCheck { get; } = new(pool, env.Time, env.Logger);
 
     /// <summary>Detects two processes that run as the same member.</summary>

@@ -10,7 +10,7 @@ namespace Wetware.Host.Control.Members;
 /// <param name="gossip">Receives membership frames.</param>
 internal sealed class PeerEndpoint(Func<PeerId, ConsensusServer> consensus, GossipLoop gossip)
 {
-    /// <summary>Grants them to a node that has logged in, as long as its rights are valid.</summary>
+    /// <summary>Grants the Raft and gossip services to a node that has logged in, for as long as its rights are valid.</summary>
     public void Write(SessionRights rights, Peering.Builder wire)
     {
         Invariant.Check(!rights.IsNone && !rights.Account.IsNone);

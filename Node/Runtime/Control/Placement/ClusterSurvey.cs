@@ -113,7 +113,7 @@ internal sealed class ClusterSurvey
         return Places.Select(FindLost).OfType<HealthCondition>().Concat(diverged);
     }
 
-    /// <summary>The members that say that their disks are full or hang, as the others report them.</summary>
+    /// <summary>One health condition for each member that reports a full or stalled disk, worded for other nodes to show.</summary>
     public IEnumerable<HealthCondition> FindDiskFaults() =>
         from node in _nodes.Values
         from one in node.Conditions

@@ -15,7 +15,7 @@ internal static class PlannedReplicas
     /// <param name="members">The members of the cluster.</param>
     /// <param name="groups">The replicas of the node.</param>
     /// <param name="isNew">
-    /// Whether it starts with a new disk. It then also waits for the replicas that others get in place of a lost one.
+    /// Whether the node starts with an empty disk. If so, it also waits until other members have rebuilt the replicas of lost members.
     /// </param>
     public static IEnumerable<HealthCondition> FindPending(
         IEnumerable<GroupPlace> places,

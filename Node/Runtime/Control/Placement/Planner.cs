@@ -7,21 +7,27 @@ namespace Wetware.Host.Control.Placement;
 
 /// <summary>
 /// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has its replicas, none votes on a node
-/// that stops or is drained, they are in different zones, nodes have equally many, and nodes lead equally many. Among equal nodes, the one
-/// with less traffic gets the next replica. Traffic alone moves nothing, so the placement comes to rest. A node gets a replica only if its
-/// disk has room for it. A spare is a standby learner that can take over a vote. The planner has no clock and no randomness.
+/// that stops or is drained, they are in different zones, all nodes have equally many replicas, and all lead equally many groups. Among
+/// equal nodes, the one with less traffic gets the next replica. Traffic alone moves nothing, so the placement comes to rest. A node gets a
+/// replica only if its disk has room for it. A spare is a standby learner that can take over a vote. The planner has no clock and no
+/// randomness.
 /// </summary>
 internal sealed class Planner
 {
     /// <summary>
-    /// Replicas that a node receives at the same time. Further moves wait, so that clients keep most of its disk and network.
+    /// The maximum number of replicas that a node receives at once. Further moves wait, so that most of its disk and network bandwidth
+    /// remains for clients.
     /// </summary>
     public const int ArrivalsMax = 8;
 
-    /// <summary>Bytes that a new replica leaves free on its disk: a segment of the log. A node with less room gets none.</summary>
+    /// <summary>
+    /// The bytes that must stay free on a disk after a new replica is added: one log segment. A node with less room gets no replica.
+    /// </summary>
     private const long FreeBytesMin = 64 << 20;
 
-    /// <summary>Replicas leave a disk with less room. Its node is about to refuse data: the log needs two segments.</summary>
+    /// <summary>
+    /// Replicas are moved off a disk with fewer free bytes than this. The log needs two segments, so such a node is about to refuse writes.
+    /// </summary>
     private const long LowWatermarkBytes = 2 * FreeBytesMin;
 
     /// <summary>
@@ -323,7 +329,9 @@ internal sealed class Planner
         return _nodes[next].Leads + 2 <= _nodes[members[0]].Leads ? members.Remove(next).Insert(0, next) : null;
     }
 
-    /// <summary>The best node for a replica beside some others; null if there is none.</summary>
+    /// <summary>
+    /// The best node for a further replica of a group that is already on <paramref name="others"/>; null if no node is suitable.
+    /// </summary>
     private Load? Best(ImmutableArray<NodeId> others, Needs needs)
     {
         var best = (Load?)null;

@@ -29,7 +29,8 @@ internal sealed class Replicas(
 )
 {
     /// <summary>
-    /// Replicas that are founded or deleted at the same time. Each occupies a thread for a few syncs. Others wait for the next call.
+    /// The maximum number of replicas that are founded or deleted at the same time. Each occupies a thread for a few syncs. Others wait for
+    /// the next call.
     /// </summary>
     private const int StoringMax = 16;
 
@@ -45,7 +46,7 @@ internal sealed class Replicas(
     /// <summary>
     /// Starts the replicas that are stored in the log. This happens before the Raft loop starts, so it needs no quorum of group 1.
     /// </summary>
-    /// <exception cref="StorageException">One is too damaged.</exception>
+    /// <exception cref="StorageException">A replica is too damaged to start.</exception>
     public void StartStored(string folder)
     {
         foreach (var stored in log.Groups.Where(static group => group.Id != GroupInfo.First).ToArray())
@@ -74,7 +75,7 @@ internal sealed class Replicas(
     /// of the Raft loop.
     /// </summary>
     /// <param name="place">
-    /// The entry, from a linearizable read of this process. An older one could found a group for the second time.
+    /// The entry, from a linearizable read of this process. A stale entry could found a group for the second time.
     /// </param>
     /// <param name="members">The members of the cluster.</param>
     /// <returns>Whether nothing remains to do. Otherwise, call it again soon.</returns>
@@ -155,7 +156,10 @@ internal sealed class Replicas(
         return core;
     }
 
-    /// <summary>All founders start from the same snapshot, so any majority of them can elect a leader.</summary>
+    /// <summary>
+    /// Bootstraps this node's replica of a new group. All founders start from the same snapshot, so any majority of them can elect a
+    /// leader.
+    /// </summary>
     private void Found(GroupPlace place, RawNode core, MemberDirectory members)
     {
         var start = new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters([.. place.Wanted.Order()]));

@@ -23,9 +23,9 @@ internal sealed record Site(NodeId Node, string Zone)
     /// <summary>Whether the member has been silent for so long that its replicas are rebuilt on other members.</summary>
     public bool IsDead { get; init; }
 
-    /// <summary>The entries that its replicas have applied lately.</summary>
+    /// <summary>The number of entries that its replicas have applied lately.</summary>
     public ulong Traffic { get; init; }
 
-    /// <summary>The room on its disk.</summary>
+    /// <summary>The free bytes on its disk.</summary>
     public long FreeBytes { get; init; } = long.MaxValue;
 }

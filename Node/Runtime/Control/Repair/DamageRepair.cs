@@ -26,14 +26,14 @@ namespace Wetware.Host.Control.Repair;
 /// </remarks>
 internal sealed class DamageRepair : IAsyncDisposable
 {
-    /// <summary>The number of damaged payloads that one call on the Raft loop lists, so that the call stays short.</summary>
+    /// <summary>The maximum number of damaged payloads that one call on the Raft loop lists, so that the call stays short.</summary>
     private const int PageCount = 256;
 
     /// <summary>The most damaged payloads that one round logs, and that the health condition names.</summary>
     private const int LoggedMax = 20;
     private const int NamedMax = 3;
 
-    /// <summary>In <see cref="_outdated"/>: the group has repaired payloads, but no damaged log entry.</summary>
+    /// <summary>The value in <see cref="_outdated"/> for a group that has repaired payloads, but no damaged log entry.</summary>
     private static readonly LogIndex s_noEntry = LogIndex.Zero;
 
     private readonly RaftLoop _loop;

@@ -16,7 +16,7 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
     /// <summary>The maximum number of members that are asked for one payload. Voters are asked first.</summary>
     private const int AskedMax = 9;
 
-    /// <summary>How long a member that did not answer is left out, so that not every payload waits for it.</summary>
+    /// <summary>How long a member that did not answer is skipped, so that not every payload waits for it.</summary>
     private static readonly TimeSpan s_backoff = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a query waits for members that do not answer. It outlasts the pause between two attempts to connect.</summary>
@@ -38,7 +38,7 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
         /// <summary>All members have answered, and none has a sound copy.</summary>
         NoCopy,
 
-        /// <summary>A member that did not answer may have one.</summary>
+        /// <summary>A member that did not answer may have a sound copy.</summary>
         Unanswered,
     }
 

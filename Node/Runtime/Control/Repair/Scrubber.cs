@@ -22,7 +22,7 @@ namespace Wetware.Host.Control.Repair;
 /// <param name="router">Has the replicas of this node.</param>
 /// <param name="blobs">Returns the blocks of blobs; null if the node has none.</param>
 /// <param name="repair">Learns of damaged entries. Other files report their damage when they are read.</param>
-/// <param name="logger">Learns of each pass.</param>
+/// <param name="logger">Logs each pass.</param>
 internal sealed class Scrubber(
     RaftLoop loop,
     WriteAheadLog log,
@@ -35,20 +35,20 @@ internal sealed class Scrubber(
     /// <summary>Each read counts as at least this many bytes, so that the rate also limits the reads of small files.</summary>
     private const int ReadBytesMin = 16 << 10;
 
-    /// <summary>Bytes of entries that are read in one step.</summary>
+    /// <summary>The maximum bytes of log entries that are read in one step.</summary>
     private const int EntryBytesMax = 256 << 10;
 
     /// <summary>The delay of the first pass, so that it does not compete with the start of the node for the disk.</summary>
     private static readonly TimeSpan s_firstAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>Shorter pauses are added up, so that the node wakes less often.</summary>
+    /// <summary>The shortest pause of the rate limiter. Shorter pauses are added up, so that the node wakes less often.</summary>
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(50);
 
     private byte[] _buffer = [];
     private TimeSpan _pause;
     private long _bytes;
 
-    /// <summary>The limit on the rate of reading.</summary>
+    /// <summary>The maximum read rate, in bytes per second.</summary>
     public required long BytesPerSecond { get; init; }
 
     /// <summary>The path of the data folder.</summary>

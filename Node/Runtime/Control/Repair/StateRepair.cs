@@ -24,7 +24,7 @@ namespace Wetware.Host.Control.Repair;
 /// <param name="ns">The name of the cluster.</param>
 /// <param name="pool">The connections to other nodes.</param>
 /// <param name="find">Finds a member's peer and addresses.</param>
-/// <param name="logger">Learns of damage and of the progress.</param>
+/// <param name="logger">Logs the damage and the progress.</param>
 internal sealed class StateRepair(
     string folder,
     PeerId peer,
@@ -45,15 +45,17 @@ internal sealed class StateRepair(
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long they are asked for a snapshot of any other group. This is shorter, because the node can run without that group, and other
-    /// nodes may be waiting for its sound groups.
+    /// How long the members are asked for a snapshot of a group other than group 1. This is shorter, because the node can run without that
+    /// group, and other nodes may be waiting for its sound groups.
     /// </summary>
     private static readonly TimeSpan s_placedPatience = TimeSpan.FromSeconds(8);
 
     /// <summary>How long a node runs with damage that it could not repair, before it restarts for another attempt.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long only members with a leader are asked. The state of the others is less certain.</summary>
+    /// <summary>
+    /// For this long at the start of a repair, only members that know a leader are asked, because their state is more trustworthy.
+    /// </summary>
     private static readonly TimeSpan s_ledFirst = TimeSpan.FromSeconds(5);
 
     private readonly HashSet<GroupId> _unrepaired = [];
@@ -337,7 +339,7 @@ internal sealed class StateRepair(
 
         public bool HasFoundDamage => _hasFoundDamage;
 
-        /// <summary>Can be called on any thread.</summary>
+        /// <summary>Records that this attempt has found damage. Can be called on any thread.</summary>
         public void ReportDamage() => _hasFoundDamage = true;
     }
 }

@@ -19,8 +19,8 @@ namespace Wetware.Host.Control.Repair;
 /// <param name="log">The log.</param>
 /// <param name="group">The group in the log. It has a snapshot, or has lost it.</param>
 /// <param name="self">This member.</param>
-/// <param name="progress">Learns what is being done, for people.</param>
-/// <param name="logger">Learns of damage and of the progress.</param>
+/// <param name="progress">Receives a human-readable description of the current step.</param>
+/// <param name="logger">Logs the damage and the progress.</param>
 /// <param name="time">The clock of the node.</param>
 internal sealed class SuspectSnapshot(
     WriteAheadLog log,
@@ -121,7 +121,7 @@ internal sealed class SuspectSnapshot(
         }
         catch (Exception damage) when (damage is LogFormatException or IOException or InvalidDataException)
         {
-            // Gossip knows the addresses too.
+            // Ignore an unreadable member list: the addresses can also be found through gossip.
         }
 
         var conf = _own.Metadata.ConfState;
@@ -217,7 +217,10 @@ internal sealed class SuspectSnapshot(
         }
     }
 
-    /// <summary>Loads the snapshot as a start will. The sender has computed its checksum, which says nothing about its content.</summary>
+    /// <summary>
+    /// Test-loads a fetched snapshot as the next start will. A valid checksum is not enough: the sender computed it over whatever bytes it
+    /// had.
+    /// </summary>
     private void Check(Snapshot fetched)
     {
         try
@@ -257,7 +260,9 @@ internal sealed class SuspectSnapshot(
         Require(terms.Contradicts(index, term) ? $"it lacks entry {index}, which this node has committed" : null);
     }
 
-    /// <summary>Whether it is known if the log's entries after a fetched snapshot belong to the same history as that snapshot.</summary>
+    /// <summary>
+    /// Whether this node can tell if its log entries after a fetched snapshot belong to the same history as that snapshot.
+    /// </summary>
     /// <remarks>
     /// The log has entries up to 30, and has committed 10. The snapshot ends at entry 20 of term 4. If the own entry 20 has term 4, entries
     /// 21 to 30 stay. If it has term 3, they go. If its term is lost, keeping them could mix two histories, and dropping them could lose

@@ -40,7 +40,7 @@ internal sealed class ClusterUpgrade(
 
     private NodeId[] Members => [.. first.Status.Voters.Concat(first.Status.Learners).Order()];
 
-    /// <summary>Asks every member. It needs no quorum.</summary>
+    /// <summary>Asks every member for its release and the levels that it supports. It needs no quorum.</summary>
     public async Task<UpgradeStatus> StatusAsync(CancellationToken stop)
     {
         var replicas = await peers.SurveyAsync([], stop).ConfigureAwait(false);
@@ -61,7 +61,7 @@ internal sealed class ClusterUpgrade(
             return status;
         }
 
-        // A node can join while the others are marked.
+        // Loop, because a new member can join while the existing ones are being marked.
         while (status.Members.Select(static member => member.Node).Except(marked).ToArray() is [_, ..] unmarked)
         {
             await Task.WhenAll(unmarked.Select(member => MarkAsync(member, status.Target, stop))).ConfigureAwait(false);

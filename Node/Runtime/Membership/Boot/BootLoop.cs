@@ -45,7 +45,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The interval of ticks without a search. Only the advertisement must be renewed.</summary>
+    /// <summary>The tick interval while no search is running. Ticks then only renew the node's advertisement.</summary>
     private static readonly TimeSpan s_idleTick = TimeSpan.FromSeconds(1);
     private readonly PeerKey _key;
     private readonly string _ns;
@@ -106,7 +106,9 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     /// </summary>
     public Func<bool> Probes { get; init; } = static () => false;
 
-    /// <summary>The configured addresses. They do not change after <see cref="Start"/>.</summary>
+    /// <summary>
+    /// The peer addresses that were configured directly, and need no search. They do not change after <see cref="Start"/>.
+    /// </summary>
     public IReadOnlyList<Multiaddr> Told { get; private set; } = [];
 
     /// <summary>Whether there is a place to search.</summary>

@@ -47,7 +47,7 @@ internal sealed class BootSocket : IDisposable
             var any = AnyAddress(socket);
             if (!answers || target.Kind != BootKind.Crawl || !TryBind(socket, new IPEndPoint(any, endPoint.Port)))
             {
-                // Another node of this host uses the port, or this node does not answer.
+                // Bind an ephemeral port: another node on this host has the target's port, or this node need not answer requests.
                 socket.Bind(new IPEndPoint(any, 0));
             }
 

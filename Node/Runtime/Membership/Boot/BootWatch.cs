@@ -11,7 +11,7 @@ namespace Wetware.Host.Membership.Boot;
 /// <summary>Receives the packets of nodes that search for peers.</summary>
 public static class BootWatch
 {
-    /// <summary>The number of packets that wait for a slow reader. Then the oldest are dropped.</summary>
+    /// <summary>The maximum number of packets that are buffered for a slow reader. Beyond it, the oldest are dropped.</summary>
     private const int PacketsMax = 1_024;
 
     /// <summary>Milliseconds between two bursts of discovery requests to a network.</summary>

@@ -10,7 +10,9 @@ namespace Wetware.Host.Membership.Boot;
 /// <summary>A socket's membership in a multicast group, on one network interface or on several. One thread at a time sends.</summary>
 internal sealed class MulticastGroup
 {
-    /// <summary>Milliseconds after which a send lists the interfaces again. One can get its address after the node has started.</summary>
+    /// <summary>
+    /// Milliseconds after which a send lists the network interfaces again, because an interface can get its address after the node starts.
+    /// </summary>
     private const long RefreshMs = 900;
 
     private readonly Socket _socket;
@@ -52,7 +54,7 @@ internal sealed class MulticastGroup
 
     public static bool IsLoopback(NetworkInterface network) => network.NetworkInterfaceType == NetworkInterfaceType.Loopback;
 
-    /// <summary>The name "lo" stands for the loopback interface of any system.</summary>
+    /// <summary>Finds a network interface by name. The name "lo" stands for the loopback interface on every system.</summary>
     public static NetworkInterface FindInterface(NodeNetwork network, string name)
     {
         var all = network.ListInterfaces();
@@ -150,7 +152,7 @@ internal sealed class MulticastGroup
             }
             catch (SocketException)
             {
-                // It is a member there already, or the interface has just gone.
+                // The socket has already joined the group on this interface, or the interface has just disappeared.
             }
         }
     }
@@ -170,6 +172,8 @@ internal sealed class MulticastGroup
     private IPAddress? AddressOf(NetworkInterface network) =>
         network.GetIPProperties().UnicastAddresses.FirstOrDefault(one => one.Address.AddressFamily == EndPoint.AddressFamily)?.Address;
 
-    /// <summary>macOS does not select an IPv4 interface reliably by its index (dotnet/corefx#25699).</summary>
+    /// <summary>
+    /// The interface's IPv4 address on macOS, which cannot reliably select an interface by index (dotnet/corefx#25699); otherwise null.
+    /// </summary>
     private IPAddress? AddressOnMac(NetworkInterface network) => OperatingSystem.IsMacOS() && IsVersion4 ? AddressOf(network) : null;
 }

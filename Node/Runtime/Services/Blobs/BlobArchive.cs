@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Blobs;
 /// </summary>
 internal sealed class BlobArchive
 {
-    /// <summary>Missing blobs that get a warning of their own. The others are only counted.</summary>
+    /// <summary>The maximum number of missing blobs that get their own warning. The rest are only counted.</summary>
     private const int WarningsMax = 16;
 
     private readonly BlockExchange _exchange;
@@ -27,7 +27,7 @@ internal sealed class BlobArchive
     /// <summary>Which blobs are left out, and why.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
-    /// <summary>Reads all pinned blobs once. Those that no node provides are left out, so that they prevent no backup.</summary>
+    /// <summary>Reads all pinned blobs once. Those that no node provides are left out, so that they do not fail the backup.</summary>
     /// <param name="book">The pins.</param>
     /// <param name="exchange">Finds the blocks.</param>
     /// <param name="level">

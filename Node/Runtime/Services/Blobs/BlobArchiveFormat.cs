@@ -5,8 +5,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
-/// The pinned blobs in a backup: for each blob, a record for each of its blocks, and then one that names its root. A record is, in
-/// little-endian order: length of the id 1, length of the block 4 (-1 for a root), id, block.
+/// The pinned blobs in a backup: for each blob, a record for each of its blocks, and then one that names its root. A record consists of the
+/// id's length (1 byte), the block's length (4 bytes, little-endian; -1 for a root), the id, and the block.
 /// </summary>
 internal static class BlobArchiveFormat
 {

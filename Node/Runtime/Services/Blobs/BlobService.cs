@@ -19,7 +19,7 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
 
     /// <param name="env">The environment of the node.</param>
     /// <param name="keys">The reserved keys of blobs.</param>
-    /// <param name="pinKeys">Those of the accounts' pins.</param>
+    /// <param name="pinKeys">The reserved keys that store each account's pins.</param>
     /// <param name="hosts">The nodes of the cluster.</param>
     public BlobService(NodeEnvironment env, ReservedKeys keys, ReservedKeys pinKeys, IHosts hosts)
     {

@@ -4,8 +4,8 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
-/// Chooses the block to evict: the least recently used one of the account with the most bytes. So a flood evicts itself, and not the
-/// uploads of others. One thread at a time uses it.
+/// Chooses the block to evict: the least recently used one of the account with the most bytes. So an account that floods the cache evicts
+/// its own blocks, and not those of other accounts. One thread at a time uses it.
 /// </summary>
 internal sealed class BlockCache
 {

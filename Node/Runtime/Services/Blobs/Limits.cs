@@ -9,7 +9,7 @@ internal static class Limits
     /// </summary>
     public const int PinsMax = 4_096;
 
-    /// <summary>Nodes that keep one blob, because each of them asks the others. More are refused.</summary>
+    /// <summary>The maximum number of replicas of one blob. It is limited because each node with a replica checks on the others.</summary>
     public const int ReplicasMax = 16;
 
     /// <summary>
@@ -23,13 +23,18 @@ internal static class Limits
     /// <summary>Seconds between two checks of the copies, about the time in which a dead node is noticed.</summary>
     public const int RoundSeconds = 10;
 
-    /// <summary>Nodes over which the requests for a blob are spread first: the usual number of copies.</summary>
+    /// <summary>
+    /// Requests for a blob's blocks are spread randomly over this many of its preferred nodes, before others are asked. It is the usual
+    /// number of copies.
+    /// </summary>
     public const int Sources = 3;
 
-    /// <summary>Blocks that a node fetches for clients at a time, which bounds their memory. Further requests wait.</summary>
+    /// <summary>
+    /// The maximum number of blocks that a node fetches for clients at a time, which bounds their memory. Further requests wait.
+    /// </summary>
     public const int ReadsMax = 32;
 
-    /// <summary>Accounts that pin one blob, because they share one key. Further ones are refused.</summary>
+    /// <summary>The maximum number of accounts that can pin one blob. It is limited because all owners are stored under one key.</summary>
     public const int OwnersMax = 64;
 
     /// <summary>

@@ -44,7 +44,7 @@ internal sealed class PinKeeper : IAsyncDisposable
     /// <inheritdoc cref="PinStore.CheckRemoveAsync"/>
     public Task<(Pin? Pin, bool Stays)> CheckRemoveAsync(Cid root, SessionRights rights) => _book.CheckRemoveAsync(root, rights);
 
-    /// <summary>Returns the number of holders.</summary>
+    /// <summary>Pins a blob, and copies it to other nodes. Returns the number of nodes that store it.</summary>
     public async Task<int> PinAsync(Cid root, int replicas, SessionRights rights, CancellationToken cancellationToken)
     {
         Invariant.Check(replicas is > 0 and <= Limits.ReplicasMax);
@@ -61,13 +61,16 @@ internal sealed class PinKeeper : IAsyncDisposable
         return holders.Count > 0 ? holders.Count : throw failure!;
     }
 
-    /// <summary>A holder that does not answer now drops the blob in its next round.</summary>
+    /// <summary>
+    /// Removes the account's pin, and tells all nodes to drop the blob unless it is still pinned. A node that does not answer drops it in
+    /// its next round. Returns whether the blob was pinned.
+    /// </summary>
     public async Task<bool> RemoveAsync(Cid root, SessionRights rights, CancellationToken cancellationToken)
     {
         var wasPinned = await _book.RemoveAsync(root, rights, cancellationToken).ConfigureAwait(false) is not null;
         if (!wasPinned && !rights.IsOperator)
         {
-            // The blocks may be the upload of another account.
+            // Only an operator may delete an unpinned blob: its blocks may belong to another account's upload.
             return false;
         }
 

@@ -12,7 +12,10 @@ namespace Wetware.Host.Services.Blobs;
 /// storage. Safe for concurrent use.
 /// </summary>
 /// <param name="keys">A key for each pin.</param>
-/// <param name="version">One key that each change writes, so that changes through several nodes cannot exceed a share together.</param>
+/// <param name="version">
+/// A key that every change writes. Concurrent changes through different nodes conflict on it, so they cannot together exceed an account's
+/// share.
+/// </param>
 /// <param name="nodeBytes">This node's capacity for blobs. All nodes are assumed to have the same.</param>
 internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nodeBytes)
 {

@@ -25,7 +25,9 @@ internal sealed class MachineChecks : IDisposable
     /// <summary>Milliseconds between two trial snapshots of a machine that could not save its state.</summary>
     private const long TrialMilliseconds = 30_000;
 
-    /// <summary>How long the reports of a majority are awaited. The machines of the others may have stopped.</summary>
+    /// <summary>
+    /// How long to wait for a majority of the replicas to report their checksums. The other replicas may have stopped, and never report.
+    /// </summary>
     private static readonly TimeSpan s_reportTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(250);
@@ -65,7 +67,7 @@ internal sealed class MachineChecks : IDisposable
     private MachineRunner? Working =>
         _slot.State is MachineRunner { Fault: null, IsLoaded: true, Liveness: < MachineLiveness.Hung } one ? one : null;
 
-    /// <summary>Whether the log of the machine can take the entries of cluster level 4.</summary>
+    /// <summary>Whether the machine's log accepts entries with checksums, which need cluster level 4.</summary>
     public bool CanUseChecksums(MachineRunner runner) => runner.Latest.HasChecksums || Group.Status.Level >= FeatureLevel.MachineChecksums;
 
     /// <inheritdoc cref="MachineSlot.Watch"/>
@@ -104,7 +106,10 @@ internal sealed class MachineChecks : IDisposable
         }
     }
 
-    /// <summary>Lets the voters record their results so far in the log, and waits a moment until this replica has been compared.</summary>
+    /// <summary>
+    /// Proposes a checkpoint, at which the voters record the checksums of their results in the log. Then waits briefly until this replica's
+    /// checksum has been compared.
+    /// </summary>
     /// <returns>False if the group has not accepted the checkpoint, so that it should be tried again.</returns>
     public async Task<bool> CheckpointAsync(CancellationToken stop)
     {
@@ -157,7 +162,7 @@ internal sealed class MachineChecks : IDisposable
         return !runner.IsChecked || runner.Saver.Fault is not null;
     }
 
-    /// <returns>Whether the checks have ended, with whatever findings.</returns>
+    /// <returns>Whether the start checks have finished, whether or not they found a fault.</returns>
     private async Task<bool> CheckStartAsync(MachineRunner runner, CancellationToken stop)
     {
         try
@@ -235,7 +240,7 @@ internal sealed class MachineChecks : IDisposable
         }
     }
 
-    /// <summary>Whether a comparison is due. A checkpoint that is lost becomes due again.</summary>
+    /// <summary>Whether a comparison is due. A checkpoint whose proposal is lost becomes due again.</summary>
     private bool TakeDue(bool isLeader, MachineRunner runner)
     {
         lock (_gate)

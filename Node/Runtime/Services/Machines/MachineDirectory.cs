@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Machines;
 /// The cluster's application state machines, and the members that have registered each (its hosts). Stored as keys in Raft group 1, with
 /// numbers as text. Safe for concurrent use.
 /// </summary>
-/// <param name="keys">The keys, read linearizably or as far as this node has them.</param>
+/// <param name="keys">The keys, read linearizably or from this node's possibly stale replica.</param>
 internal sealed class MachineDirectory(ReservedKeys keys)
 {
     private const string Records = "groups/";
@@ -45,7 +45,7 @@ internal sealed class MachineDirectory(ReservedKeys keys)
             (new GroupId((ulong)Number(key.Key[Pending.Length..])), key)
         );
 
-    /// <summary>Forgets one of <see cref="ListPendingAsync"/> that its group has committed.</summary>
+    /// <summary>Deletes an entry of <see cref="ListPendingAsync"/> once its group has committed it.</summary>
     public Task EndPendingAsync(KeyEntry entry, CancellationToken stop) =>
         keys.CommitAsync([QueueOperation.Expect(keys.Key(entry.Key), entry.Revision), QueueOperation.Delete(keys.Key(entry.Key))], stop);
 

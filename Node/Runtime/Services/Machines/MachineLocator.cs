@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Machines;
 /// </summary>
 /// <param name="registered">The machines of this node.</param>
 /// <param name="machines">The directory, read linearizably.</param>
-/// <param name="local">The directory, as far as this node has it.</param>
+/// <param name="local">The directory, read from this node's possibly stale replica.</param>
 /// <param name="groups">The planned members of the groups.</param>
 /// <param name="router">Reaches the groups.</param>
 /// <param name="peers">Asks their replicas.</param>

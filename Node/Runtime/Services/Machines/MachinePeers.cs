@@ -22,7 +22,9 @@ internal sealed class MachinePeers(GroupRouter router)
     public Task<MachineReplicaInfo[]> DescribeAsync(GroupId group, IEnumerable<NodeId> members, CancellationToken stop) =>
         Task.WhenAll(members.Select(member => DescribeAsync(group, member, stop)));
 
-    /// <summary>Sends a request that is no log entry. Returns null if the member does not answer.</summary>
+    /// <summary>
+    /// Sends one replica a request that does not enter the log, such as a status query. Returns null if the member does not answer.
+    /// </summary>
     public async Task<Outcome?> AskAsync(GroupId group, NodeId member, byte[] request, CancellationToken stop)
     {
         try

@@ -20,7 +20,7 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="homes">Knows the group of each queue.</param>
 internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands commands, QueueDirectory homes)
 {
-    /// <summary>Messages in one transaction.</summary>
+    /// <summary>The maximum number of messages in one transaction.</summary>
     private const int MessagesMax = 2_048;
 
     /// <summary>Once the payloads in a transaction reach this many bytes, no further message is added.</summary>

@@ -234,7 +234,8 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
             }
             else
             {
-                // For a while, the leader tells this replica of each commit at once.
+                // Register briefly as a waiter. For a while, the leader then reports each commit to this replica at once, which keeps stale
+                // reads fresh.
                 replica.Group.Waiters.Enter();
                 replica.Group.Waiters.Leave();
             }

@@ -10,7 +10,8 @@ namespace Wetware.Host.Services.Machines;
 
 /// <summary>
 /// Proposes the entries that an application's state machine needs without a client: for its timers and its published messages. The leader
-/// does that at once. Followers take over what stays undone, because the machine of the leader may have stopped. Safe for concurrent use.
+/// does that at once. Followers do it after a grace period, because the state machine on the leader may have stopped. Safe for concurrent
+/// use.
 /// </summary>
 internal sealed class MachineUpkeep : IDisposable
 {
@@ -21,7 +22,8 @@ internal sealed class MachineUpkeep : IDisposable
     private const long WaitMillisecondsMax = 1_000;
 
     /// <summary>
-    /// Milliseconds between two attempts of a stopped replica to pass the leadership on. The others may have stopped too.
+    /// Milliseconds between two leadership transfers by a replica whose machine has stopped. It is long, because the machine may have
+    /// stopped on the other replicas too.
     /// </summary>
     private const long TransferMilliseconds = 30_000;
 

@@ -13,7 +13,7 @@ namespace Wetware.Host.Services.Machines;
 /// </summary>
 internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers peers)
 {
-    /// <summary>The age in milliseconds at which their states are read again, in the background.</summary>
+    /// <summary>The age in milliseconds at which the cached states of the other replicas are read again, in the background.</summary>
     private const long RefreshMilliseconds = 500;
 
     /// <summary>
@@ -48,7 +48,10 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
         return [.. lower.OrderBy(static one => one.Version), .. differing.Where(static one => one.IsSound)];
     }
 
-    /// <summary>Lets the oldest running build read the commands of a request. Returns null if none is older than this one.</summary>
+    /// <summary>
+    /// Asks the replica with the oldest running build whether it can read the commands of a request. Returns null if no replica with an
+    /// older or different build answers.
+    /// </summary>
     public async Task<CommandValidation.Verdicts?> ValidateAsync(ReadOnlyMemory<byte> request, MachineRunner own, CancellationToken stop)
     {
         foreach (var older in await CompareBuildsAsync(own).ConfigureAwait(false))

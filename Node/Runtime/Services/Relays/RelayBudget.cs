@@ -16,7 +16,7 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
     private readonly TokenBucketLimiter _bytes = new(Limits.BytesPerSecondMax, burst: Limits.BytesPerSecondMax, clock);
     private int _circuits;
 
-    /// <summary>Adds a connection, if the limits allow it. The last places are for nodes of the cluster.</summary>
+    /// <summary>Adds a connection, if the limits allow it. The last slots are reserved for nodes of the cluster.</summary>
     /// <returns>Why it is refused; null if it was added. Then <see cref="Leave"/> must follow.</returns>
     public string? Enter(PeerId account, bool isNode)
     {
@@ -59,7 +59,9 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
         }
     }
 
-    /// <summary>Returns when this many bytes can be sent. Bytes that are canceled while they wait in the line delay no others.</summary>
+    /// <summary>
+    /// Waits until the rate limit allows this many bytes. A caller that cancels while it is queued uses none of the limit.
+    /// </summary>
     public async Task PassAsync(int bytes, CancellationToken cancellationToken)
     {
         using var permit = await _line.AcquireAsync(1, cancellationToken).ConfigureAwait(false);

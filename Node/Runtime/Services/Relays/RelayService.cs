@@ -11,7 +11,9 @@ namespace Wetware.Host.Services.Relays;
 /// <summary>Connects sessions to peers of the cluster that they cannot reach directly.</summary>
 /// <param name="find">Returns the addresses of a peer in the cluster; empty if there is no such peer.</param>
 /// <param name="timeout">The timeout for reaching the peer.</param>
-/// <param name="reservations">The peers that are not dialed.</param>
+/// <param name="reservations">
+/// The relay reservations of peers that cannot be dialed, and are reached over the connection that they opened.
+/// </param>
 /// <param name="network">The network of the node.</param>
 /// <param name="time">The clock of the node.</param>
 /// <param name="accountCircuitsMax">The most connections of one account.</param>

@@ -21,7 +21,7 @@ internal struct RecordBatch()
     /// </summary>
     public PeerRecord[] Records { get; private set; } = new PeerRecord[1];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of records in the batch.</summary>
     public int Count { get; private set; }
 
     /// <summary>Takes a record.</summary>

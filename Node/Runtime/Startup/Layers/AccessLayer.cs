@@ -67,7 +67,7 @@ internal sealed class AccessLayer
 
     public PeerPool Pool { get; }
 
-    /// <summary>Takes the access to the data folder away from other users.</summary>
+    /// <summary>Restricts the permissions of the data folder to its owner.</summary>
     private static void CloseFolder(NodeEnvironment env)
     {
         var (count, failure) = env.Folder.Close();

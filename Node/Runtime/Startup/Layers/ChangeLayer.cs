@@ -7,7 +7,7 @@ using Wetware.Host.Services.Queues.Recurring;
 
 namespace Wetware.Host.Startup.Layers;
 
-/// <summary>The parts that assess and guard an operator's changes. They exist from the first call of an operator.</summary>
+/// <summary>The parts that assess and guard an operator's changes. They are created at the first call from an operator.</summary>
 internal sealed class ChangeLayer
 {
     /// <param name="node">The layers below.</param>

@@ -25,7 +25,7 @@ internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, 
     private readonly LogThrottle _lines = new(linesAtOnce: 1, secondsEach: 60, env.Time);
     private volatile Progress _progress = new(0, 0, [], null);
 
-    /// <summary>Whether the options ask for it, and the node has no data.</summary>
+    /// <summary>Whether the node must run this bootstrap: <c>ExpectedNodes</c> and <c>Join</c> are set, and it has no data yet.</summary>
     public bool IsNeeded => env.Options is { ExpectedNodes: > 0, Join.Count: > 0 } && consensus.IsFresh;
 
     /// <summary>Completes when this node knows of a cluster.</summary>
@@ -46,7 +46,8 @@ internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, 
     /// <summary>Tells another node the <see cref="FoundingState"/> of this one. Safe for concurrent use.</summary>
     public void Answer(Protocol.Wire.Consensus.FoundingResults.Builder wire)
     {
-        // Read the ballot before HasCluster, because a founder drops its ballot once it has the cluster.
+        // Read the ballot before HasCluster. A founder drops its ballot once it has the cluster, so the other order could report neither,
+        // and the nodes that voted for it would elect a second founder.
         var progress = _progress;
         wire.Ballot = progress.Ballot;
         wire.Vote = progress.Vote;

@@ -184,7 +184,8 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
     {
         Loop.Dispose();
 
-        // The log's thread waits for snapshots, which must not wait for the code of the application.
+        // Stop the application's state machines first. The log's thread waits for snapshots in progress, and those could otherwise block on
+        // the application's code.
         foreach (var machine in States.Machines)
         {
             machine.Application.Dispose();
@@ -230,7 +231,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
         Loop.Start();
         if (!StoredLog.Recovery.IsFresh)
         {
-            // The memory for reading the state is much larger than the state that remains.
+            // Compact the heap, because loading the state has allocated much more memory than the state keeps.
             _env.Heap.Compact();
         }
     }

@@ -106,7 +106,7 @@ internal sealed class GroupLayer : IAsyncDisposable
 
     private GroupRouter Router => _replication.Router;
 
-    /// <summary>The groups after the first.</summary>
+    /// <summary>Lists all Raft groups except group 1.</summary>
     public async Task<IEnumerable<GroupId>> ListAsync() =>
         (await _replication.Directory.ReadAsync().ConfigureAwait(false)).Select(static place => place.Id);
 

@@ -10,7 +10,9 @@ using Wetware.Host.Services.Queues.Relay;
 
 namespace Wetware.Host.Startup.Layers;
 
-/// <summary>The state machines of applications as this node reaches them, and their upkeep. Without any, it runs no task.</summary>
+/// <summary>
+/// This node's access to the application's state machines, and their background jobs. If there are no machines, it runs no task.
+/// </summary>
 internal sealed class MachineLayer : IAsyncDisposable
 {
     private readonly MachineDirectory _local;

@@ -114,7 +114,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
     /// <summary>
     /// Checks that no other process runs with this node's identity, by asking the remembered and the configured peers.
     /// </summary>
-    /// <exception cref="WetwareException">There is one.</exception>
+    /// <exception cref="WetwareException">Another process has this identity.</exception>
     public static Task RequireNoTwinAsync(NodeEnvironment env, AccessLayer access, CancellationToken cancellationToken)
     {
         var remembered = GossipEndpoint.AddressesIn(env.Folder.LoadPeers(out _), env.Options.Namespace);

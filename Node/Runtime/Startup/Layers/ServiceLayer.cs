@@ -24,7 +24,8 @@ namespace Wetware.Host.Startup.Layers;
 internal sealed class ServiceLayer : IConnectionServices, IAccounts
 {
     /// <summary>
-    /// Routing queries that wait for their receivers at the same time. Each can keep a whole table in memory: 6 MB with 10,000 members.
+    /// The maximum number of routing queries that wait for slow clients. Each can keep a whole routing table in memory: 6 MB with 10,000
+    /// members.
     /// </summary>
     private const int SlowReadsMax = 32;
 

@@ -44,7 +44,7 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
 
     public HealthReport Health() => node.Groups.Readiness.Check();
 
-    /// <summary>The seconds until the node's certificate expires, and until the first one of a client does.</summary>
+    /// <summary>The seconds until the node's certificate expires, and until the earliest expiry of a client's certificate.</summary>
     public IEnumerable<(string Kind, long Seconds)> CertificateTimes()
     {
         var census = node.Consensus.Census;
@@ -65,7 +65,8 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
     public long Keys() => node.Consensus.States.Machines.Sum(static machine => machine.Queues.Keys);
 
     /// <summary>
-    /// Null if the disk does not answer within a second. A network disk can hang, so concurrent callers share one measurement.
+    /// The free and total bytes of the data folder's disk; null if the disk does not answer within a second. A network disk can hang, so
+    /// concurrent callers share one measurement.
     /// </summary>
     public (long Available, long Capacity)? DiskSpace()
     {
@@ -74,7 +75,8 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
     }
 
     /// <summary>
-    /// Blocks until the Raft loop has answered, so it must not be called on that loop. Empty if that takes over a second.
+    /// The statistics of this node's queues; empty if the Raft loop does not answer within a second. It blocks, so it must not be called on
+    /// that loop.
     /// </summary>
     public IReadOnlyList<QueueSum> Queues()
     {

@@ -25,7 +25,9 @@ internal static class RareCounters
         Health.DigestMismatches.Count,
     ];
 
-    /// <summary>Adds zero to each one. Called at each export, because an exporter can start after the node.</summary>
+    /// <summary>
+    /// Adds zero to each counter, so that it is exported. Called at each export, because an exporter can start after the node.
+    /// </summary>
     public static void Show(IEnumerable<Modules.ModuleInstance> modules)
     {
         Array.ForEach([.. s_plain, .. modules.SelectMany(static module => module.RareCounters)], static counter => counter.Add(0));

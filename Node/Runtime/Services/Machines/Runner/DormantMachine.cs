@@ -11,7 +11,7 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// </summary>
 /// <param name="name">The name of the machine.</param>
 /// <param name="stored">Its last snapshot, which this object disposes of; null if it has none.</param>
-/// <param name="bytesMax">Bytes of later entries that it keeps. Beyond them, only the log has them.</param>
+/// <param name="bytesMax">The maximum bytes of later entries that it keeps in memory. Further entries are only in the log.</param>
 internal sealed class DormantMachine(string name, StoredMachine? stored, long bytesMax) : IMachineState
 {
     private StoredMachine? _stored = stored;

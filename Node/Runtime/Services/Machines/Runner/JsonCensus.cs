@@ -25,10 +25,10 @@ internal sealed class JsonCensus
     private const int NamesMax = 1_024;
     private const int NameBytesMax = 64;
 
-    /// <summary>Bytes that can precede the JSON, such as a length or a version.</summary>
+    /// <summary>The maximum number of bytes that can precede the JSON, such as a length or a version.</summary>
     private const int PrefixBytesMax = 16;
 
-    /// <summary>A snapshot with a longer string is not compared.</summary>
+    /// <summary>The maximum size of one JSON token, in bytes. A snapshot with a longer string is not compared.</summary>
     private const int TokenBytesMax = 16 << 20;
 
     private const int DepthMax = 256;

@@ -3,13 +3,18 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// <summary>The limits of a node for the state machines of applications.</summary>
 internal static class Limits
 {
-    /// <summary>Bytes of entries and queries that wait for a machine's thread. Further entries wait in the log, and calls are retried.</summary>
+    /// <summary>
+    /// The maximum bytes of entries and queries that wait for a machine's thread. Further entries wait in the log, and calls are retried.
+    /// </summary>
     public const long BacklogBytesMax = 8 << 20;
 
-    /// <summary>Bytes that a waiting entry or query costs besides its own.</summary>
+    /// <summary>The overhead in bytes that is charged for each waiting entry or query.</summary>
     public const int JobBytes = 256;
 
-    /// <summary>Bytes of entries that a node keeps in memory for a machine that it has not registered. Beyond it, it reads the log.</summary>
+    /// <summary>
+    /// The maximum bytes of entries that a node keeps in memory for a machine that it has not registered. Beyond that, they are read from
+    /// the log.
+    /// </summary>
     public const long UnappliedBytesMax = 64 << 20;
 
     /// <summary>Bytes of a chunk of a machine's snapshot.</summary>
@@ -21,7 +26,9 @@ internal static class Limits
     /// </summary>
     public const long CarriedBytesMax = 4 << 20;
 
-    /// <summary>Bytes by which the verification of a snapshot can be behind its writer. Beyond it, the writer waits.</summary>
+    /// <summary>
+    /// The maximum bytes by which the verification of a snapshot can lag behind its writer. At this limit, the writer waits.
+    /// </summary>
     public const int VerifierBufferBytes = 16 << 20;
 
     /// <summary>

@@ -25,13 +25,13 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// <param name="ended">Canceled on the Raft loop when the replica is removed.</param>
 internal sealed class MachineHistory(RaftLoop loop, WriteAheadLog log, GroupId group, ILogger logger, CancellationToken ended)
 {
-    /// <summary>Bytes of entries that one iteration of the Raft loop reads.</summary>
+    /// <summary>The maximum bytes of entries that one iteration of the Raft loop reads.</summary>
     private const ulong ReadBytesMax = 1 << 20;
 
     /// <summary>Captures the machine up to an entry. Must be called on the Raft loop.</summary>
     /// <param name="first">The entry that has started the machine; zero if it was loaded from a snapshot.</param>
     /// <param name="last">Its last entry; zero if there was none since that snapshot.</param>
-    /// <param name="saved">Learns the size.</param>
+    /// <param name="saved">Called with the size of the snapshot in bytes.</param>
     public IStateCapture Capture(LogIndex first, LogIndex last, Action<long> saved)
     {
         var latest = log.Group(group).LatestSnapshot;

@@ -11,7 +11,7 @@ internal sealed class MachineInbox
     /// <summary>Each item is a job, or else an entry.</summary>
     public List<(IMachineJob? Job, LogIndex Index, ulong Time, Range Entry)> Items { get; } = [];
 
-    /// <summary>What the items count towards <see cref="Limits.BacklogBytesMax"/>.</summary>
+    /// <summary>The bytes that the items count towards <see cref="Limits.BacklogBytesMax"/>.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>The <see cref="MachineWatchdog.Ticks"/> at which the first item arrived.</summary>

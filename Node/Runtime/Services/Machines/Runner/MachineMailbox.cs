@@ -25,7 +25,7 @@ internal sealed class MachineMailbox : IDisposable
     private ulong _itemsDone;
     private bool _isWatched;
 
-    /// <param name="counters">Returns what shows progress within one item; null while the machine loads its state.</param>
+    /// <param name="counters">Returns counters that show progress within one work item; null while the machine loads its state.</param>
     /// <param name="worsened">Called at each tick at which the liveness has become worse.</param>
     /// <param name="clock">The source of the ticks.</param>
     /// <param name="guard">Runs the watchdog.</param>

@@ -46,7 +46,7 @@ internal sealed class MachineRunner : IMachineState
     /// <param name="stored">The snapshot from which it starts, and which it disposes of; null for the initial state.</param>
     /// <param name="changed">Called after some entries or jobs, and when a fault begins.</param>
     /// <param name="clock">Times the watchdog.</param>
-    /// <param name="logger">Learns of faults.</param>
+    /// <param name="logger">Logs faults.</param>
     public MachineRunner(
         MachineRegistration registration,
         StoredMachine? stored,
@@ -299,7 +299,7 @@ internal sealed class MachineRunner : IMachineState
     {
         Invariant.Check(_stage == Stage.Replaying);
 
-        // The progress comes first, because a thread that sees the new stage reads it.
+        // Publish the progress before changing the stage, because another thread reads the progress as soon as it sees the new stage.
         Publish(core);
         _stage = Stage.Running;
         _changed(this);
@@ -329,8 +329,8 @@ internal sealed class MachineRunner : IMachineState
             {
                 if (job is SaveJob)
                 {
-                    // A snapshot is verified by loading it into a second instance. If the instances shared their state, that would
-                    // overwrite the running one.
+                    // Check for shared state first. A snapshot is verified by loading it into a second instance, which would overwrite the
+                    // running instance's state if the two shared it.
                     _sharing!.Verify();
                 }
 

@@ -15,7 +15,7 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// </summary>
 /// <param name="registration">The machine.</param>
 /// <param name="failed">Called when <see cref="Fault"/> has been set.</param>
-/// <param name="logger">Learns of failures.</param>
+/// <param name="logger">Logs failures.</param>
 /// <param name="stop">Canceled when the replica has ended.</param>
 internal sealed class MachineSaver(MachineRegistration registration, Action failed, ILogger logger, CancellationToken stop)
 {

@@ -32,7 +32,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     /// <summary>The name of the machine; empty if the group has none.</summary>
     public string Name => _names?.Current ?? "";
 
-    /// <summary>Null if the group has no machine.</summary>
+    /// <summary>The running or dormant machine; null if the group has none.</summary>
     public IMachineState? State => _state;
 
     /// <summary>Whether the machine has received no entry with the calendar date since it was started or loaded.</summary>

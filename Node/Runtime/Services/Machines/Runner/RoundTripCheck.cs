@@ -11,9 +11,12 @@ internal static class RoundTripCheck
 {
     /// <summary>Reads a snapshot into a new replica.</summary>
     /// <returns>
-    /// What was lost from the snapshot of an earlier version, which a new version may drop on purpose; null if no loss was found.
+    /// A description of the data that was lost from an earlier version's snapshot; null if no loss was found. Such a loss is not an error,
+    /// because a new version may drop data on purpose.
     /// </returns>
-    /// <exception cref="MachineStoppedException">This build cannot load it, or loses a property of its own version.</exception>
+    /// <exception cref="MachineStoppedException">
+    /// This build cannot load the snapshot, or loses a property from a snapshot of the same version.
+    /// </exception>
     public static string? Restore(MachineRegistration registration, MachineCore core, Stream snapshot, ulong? digest)
     {
         if (registration.VerifiedSnapshotBytesMax == 0 || HasDigest(core.Machine))

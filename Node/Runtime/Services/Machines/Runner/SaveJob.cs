@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// machine has captured a copy.
 /// </summary>
 /// <param name="saver">Writes and verifies it.</param>
-/// <param name="saved">Learns the size of the snapshot.</param>
+/// <param name="saved">Called with the size of the snapshot in bytes.</param>
 internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachineJob, IStateCapture
 {
     private readonly TaskCompletionSource<Func<IBufferWriter<byte>?, long>> _reached = new();
@@ -40,7 +40,7 @@ internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachine
         }
         catch (Exception failure)
         {
-            // The state is unchanged, and the log is complete without the snapshot.
+            // Fail only the snapshot. The machine can continue, because its state is unchanged and the log still has all entries.
             Fail(saver.FailSave(failure).Message);
             return;
         }

@@ -91,7 +91,10 @@ internal sealed class SharedStateCheck
         }
     }
 
-    /// <summary>Checks that a new instance still has the initial state. A part that is shared may not have changed until now.</summary>
+    /// <summary>
+    /// Checks that a new instance still has the initial state. It is repeated because a shared part of the state may change for the first
+    /// time long after the start.
+    /// </summary>
     /// <inheritdoc cref="Probe" path="/exception"/>
     public void Verify() => Check(HasChanged);
 

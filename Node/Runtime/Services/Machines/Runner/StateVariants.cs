@@ -22,7 +22,7 @@ internal static class StateVariants
 
     public const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>How many references are followed from the machine.</summary>
+    /// <summary>The maximum depth to which object references are followed from the machine.</summary>
     private const int DepthMax = 3;
 
     /// <summary>
