@@ -23,7 +23,8 @@ public static class ClientServiceCollectionExtensions
     /// <exception cref="InvalidOperationException">The host already has a client, or runs a node, whose session would conflict.</exception>
     public static IServiceCollection AddWetwareClient(
         this IServiceCollection services,
-        // Wetware.Host has a method of this name for a list. With another type here, a file can import both namespaces.
+        // Wetware.Host has a method of the same name that takes a list. This parameter has another type, so calls are not ambiguous in a
+        // file that imports both namespaces.
         IEnumerable<string> addresses,
         Func<WetwareClientOptions, WetwareClientOptions>? configure = null
     )
@@ -38,7 +39,7 @@ public static class ClientServiceCollectionExtensions
     /// <summary>Connects the host to a cluster, whose addresses are read from the configuration when the host starts.</summary>
     /// <param name="services">The host's services.</param>
     /// <param name="addresses">A section with an array of multiaddrs, or with one text in which commas separate them.</param>
-    /// <param name="configure">Changes the default options, at the same time.</param>
+    /// <param name="configure">Changes the default options. It is also called when the host starts.</param>
     /// <exception cref="InvalidOperationException">The host already has a client, or runs a node, whose session would conflict.</exception>
     [OverloadResolutionPriority(-1)]
     public static IServiceCollection AddWetwareClient(

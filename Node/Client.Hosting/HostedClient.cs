@@ -28,7 +28,7 @@ internal sealed partial class HostedClient(
 
     public override ValueTask DisposeAsync() => client.DisposeAsync();
 
-    /// <exception cref="WetwareException">A node has refused this client, which waiting does not change.</exception>
+    /// <exception cref="WetwareException">A node has refused this client. Retrying would not help.</exception>
     protected override async Task OpenAsync(CancellationToken cancellationToken)
     {
         client.Owner.Log = SessionLog.For(logger);

@@ -22,7 +22,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
     /// <param name="isNode">Whether it is a node.</param>
     /// <param name="name">The name of the readiness check.</param>
     /// <param name="create">Creates the node or client, which must not do I/O before its start.</param>
-    /// <exception cref="InvalidOperationException">The host already has one.</exception>
+    /// <exception cref="InvalidOperationException">The host already has a node or a client.</exception>
     public static void Register<T>(IServiceCollection services, bool isNode, string name, Func<IServiceProvider, T> create)
         where T : HostedConnection
     {
@@ -54,7 +54,9 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
 
     public Task StartingAsync(CancellationToken cancellationToken) => _start ??= OpenAsync(cancellationToken);
 
-    /// <remarks>A caller that knows only <see cref="IHostedService"/> starts it here.</remarks>
+    /// <remarks>
+    /// Starts the connection for callers that use only <see cref="IHostedService"/>, and so never call <c>StartingAsync</c>.
+    /// </remarks>
     public Task StartAsync(CancellationToken cancellationToken) => StartingAsync(cancellationToken);
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -16,7 +16,7 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
     public static void AddTo(IServiceCollection services) => services.TryAddSingleton(provider => new ServiceGraph(services, provider));
 
     /// <summary>Returns the session of a host.</summary>
-    /// <exception cref="InvalidOperationException">It has neither a node nor a client.</exception>
+    /// <exception cref="InvalidOperationException">The host has neither a node nor a client.</exception>
     public static WetwareSession SessionOf(IServiceProvider provider, string part) =>
         provider.GetService<WetwareSession>()
         ?? throw new InvalidOperationException($"{part} needs a node or a client; call AddWetware, AddWetwareRuntime or AddWetwareClient");
@@ -31,8 +31,8 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
         }
     }
 
-    /// <summary>Checks that all services exist which a class needs, and that it can be created without a scope.</summary>
-    /// <exception cref="InvalidOperationException">One is missing or scoped.</exception>
+    /// <summary>Checks that all dependencies of a class are registered, and that the class can be created without a scope.</summary>
+    /// <exception cref="InvalidOperationException">A dependency is missing or scoped.</exception>
     public void RequireUnscoped([DynamicallyAccessedMembers(Constructors)] Type type, string part) =>
         Require(type, part, allowsScoped: false, seen: []);
 

@@ -23,10 +23,12 @@ namespace Wetware.Client.Hosting;
 /// <param name="logger">The log.</param>
 internal sealed partial class SingletonCanary(string name, string build, KeyClient keys, SingletonHealth health, ILogger logger)
 {
-    /// <summary>Builds that are remembered. An older one counts as new.</summary>
+    /// <summary>The maximum number of builds that are remembered as working. A forgotten build counts as new if it runs again.</summary>
     private const int BuildsMax = 16;
 
-    /// <summary>How long a request lasts. If its copy dies, the service pauses for at most this long.</summary>
+    /// <summary>
+    /// How long a request for the lock lasts. If the copy that made the request dies, the service pauses for at most this long.
+    /// </summary>
     private static readonly TimeSpan s_requestLasts = TimeSpan.FromSeconds(30);
 
     /// <summary>

@@ -6,7 +6,9 @@ namespace Wetware.Client.Hosting;
 /// <summary>
 /// The health condition of a singleton service in this copy (running instance) of the application. Safe for concurrent use.
 /// </summary>
-/// <remarks>A copy cannot try again while another has the lock, so a failure counts only for a while.</remarks>
+/// <remarks>
+/// A copy cannot retry a failed service while another copy holds the lock, so the failure is reported only for a limited time.
+/// </remarks>
 internal sealed class SingletonHealth(string name, ApplicationConditions application)
 {
     /// <summary>How long a service must run to count as working.</summary>
@@ -43,7 +45,7 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
         }
     }
 
-    /// <summary>Its last failure here, however old; null if it has worked since.</summary>
+    /// <summary>The service's last failure in this copy, however old; null if the service has not failed, or has worked since.</summary>
     public HealthCondition? LastCrash => Volatile.Read(ref _crash);
 
     private bool Works => RunsFor >= WorksAfter;
@@ -100,7 +102,8 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
 
             _runsSince = null;
 
-            // An outage of the cluster has conditions of its own, and a conflict is how a holder learns that it has lost its lock.
+            // Two failures do not count as crashes: a cluster outage, which other health conditions report, and a conflict, which is how
+            // the service learns that it has lost its lock.
             if (
                 failure is not null
                 && !(failure is WetwareException known && (QueueProcessor.IsOutage(known) || known.Reason == FailureReason.Conflict))

@@ -99,7 +99,7 @@ internal sealed partial class SingletonRunner(
         }
     }
 
-    /// <summary>Runs the <see cref="Trial"/>, and returns why it has failed.</summary>
+    /// <summary>Runs the <see cref="Trial"/>. Returns its exception, or null if it succeeded.</summary>
     private async Task<Exception?> TryCreateAsync()
     {
         try
@@ -130,8 +130,8 @@ internal sealed partial class SingletonRunner(
         {
             try
             {
-                // A refusal comes at once. If the call is still waiting after that time, this instance has the right to take the lock, so
-                // clear the reported problem.
+                // The cluster refuses a caller without the right to the lock at once. So if the call has not failed after this short wait,
+                // this instance has the right, and the reported problem can be cleared.
                 var acquiring = AcquireAsync(stop);
                 await ((Task)acquiring).WaitAsync(s_refusalMax, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!acquiring.IsFaulted)

@@ -36,7 +36,7 @@ public static class SingletonServiceCollectionExtensions
         where TService : class, IHostedService
     {
         ArgumentNullException.ThrowIfNull(services);
-        // The full name of a generic type contains versions, which differ during a rolling deployment.
+        // Use ToString, not FullName: the FullName of a generic type contains assembly versions, which differ during a rolling deployment.
         var key = new Key(name ?? typeof(TService).ToString());
         Ticket.RequireName(key.Name);
         options?.Validate();

@@ -9,7 +9,7 @@ namespace Wetware.Client.Hosting;
 /// </summary>
 internal sealed class StartCheck : IHostedService
 {
-    /// <summary>Lets the start of a host fail with what a check throws.</summary>
+    /// <summary>Registers a check that runs when the host starts. If the check throws, the start fails with that exception.</summary>
     public static void Add(IServiceCollection services, Action<IServiceProvider> check) =>
         services.AddSingleton<IHostedService>(provider =>
         {

@@ -21,7 +21,7 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
 {
     private const int HeaderBytes = 2 * sizeof(long);
 
-    /// <summary>The bytes of an entry: those of a key's value, without the header.</summary>
+    /// <summary>The maximum size of an entry in bytes: the limit for a key's value, minus the header.</summary>
     private const int EntryBytesMax = QueueLimits.ValueBytesMax - HeaderBytes;
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -101,7 +101,10 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
 
     private static long Sliding(ReadOnlySpan<byte> stored) => BinaryPrimitives.ReadInt64LittleEndian(stored[sizeof(long)..]);
 
-    /// <summary>The time until the earlier expiration; zero if there is none, or if it is beyond the longest time to live.</summary>
+    /// <summary>
+    /// The time until the absolute or the sliding expiration, whichever is earlier. Zero means no expiry: the entry has neither, or the
+    /// time exceeds the longest time to live of a key.
+    /// </summary>
     private static TimeSpan TimeToLive(ReadOnlySpan<byte> stored, long now)
     {
         var (absolute, sliding) = (Absolute(stored), Sliding(stored));

@@ -50,7 +50,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
         }
         catch when (!wasLoaded)
         {
-            // Nobody disposes a provider whose first load has failed.
+            // Dispose here, because the configuration does not dispose a provider whose first load has failed.
             Dispose();
             throw;
         }

@@ -15,7 +15,7 @@ namespace Wetware.Extensions;
 /// </summary>
 public static class WetwareExtensions
 {
-    /// <summary>Bytes of UTF-8 in a prefix. The rest of a key has room for a hash.</summary>
+    /// <summary>The maximum length of a prefix, in bytes of UTF-8. It leaves room for a hash in the rest of a key.</summary>
     private const int PrefixBytesMax = 512;
 
     /// <summary>

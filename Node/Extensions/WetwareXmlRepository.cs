@@ -23,7 +23,9 @@ internal sealed class WetwareXmlRepository(KeyClient keys, string prefix, Adapte
         Write(stop => keys.PutAsync(prefix + Guid.NewGuid().ToString("N"), value, cancellationToken: stop));
     }
 
-    /// <remarks>It stops at the first failure, because a revocation must not be deleted before its key.</remarks>
+    /// <remarks>
+    /// Stops at the first failed deletion. If a revocation were deleted while the revoked key remains, that key would be valid again.
+    /// </remarks>
     public bool DeleteElements(Action<IReadOnlyCollection<IDeletableElement>> chooseElements)
     {
         ArgumentNullException.ThrowIfNull(chooseElements);

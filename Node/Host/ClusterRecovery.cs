@@ -63,7 +63,7 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The folder with the old log; null before <see cref="Run()"/>.</summary>
     public string? KeptFolder { get; private set; }
 
-    /// <summary>The number of groups, with the first one.</summary>
+    /// <summary>The number of Raft groups, including group 1.</summary>
     public int Groups => _groups.Count;
 
     /// <summary>The placement groups (shards) of which there is no intact replica. They will be empty.</summary>

@@ -11,7 +11,7 @@ namespace Wetware.Host;
 /// </summary>
 public sealed record WetwareOptions : RuntimeOptions
 {
-    // A field of its type would make every node load the crawler's assembly.
+    // Typed as object, because a field of the real type would make every node load the crawler's assembly.
     private readonly object? _pageHandlers;
 
     /// <inheritdoc cref="RuntimeOptions.Default"/>
@@ -21,8 +21,8 @@ public sealed record WetwareOptions : RuntimeOptions
     internal static IReadOnlyList<Setting> Settings => field ??= Setting.Of(typeof(WetwareOptions));
 
     /// <summary>
-    /// The average number of messages per second that one account can publish on this node, including its programs. Further ones wait.
-    /// Signing and sending a message costs every node.
+    /// The average number of messages per second that one account can publish on this node, including its programs. Further messages wait.
+    /// The limit exists because each signed message causes work on every node.
     /// </summary>
     [Setting("Messages per second that one account can publish to topics. Further ones wait.", Min = "1")]
     public int PublishesPerSecondMax { get; init; } = EphemeralModule.PublishesPerSecondDefault;
@@ -30,7 +30,9 @@ public sealed record WetwareOptions : RuntimeOptions
     /// <summary>The options with which a node of <c>ww crawl</c> resumes its crawl.</summary>
     internal Services.Crawling.CrawlRenewal? CrawlRenewal { get; init; }
 
-    /// <summary>The application's code for the pages of crawls, by the name that a crawl asks for. Give every node the same.</summary>
+    /// <summary>
+    /// The application's handlers for crawled pages, keyed by the name with which a crawl selects one. Give every node the same handlers.
+    /// </summary>
     public IReadOnlyDictionary<string, Crawler.Fetch.PageHandler> PageHandlers
     {
         get =>

@@ -10,7 +10,7 @@ public static class QueueClientExtensions
 {
     extension(QueueClient client)
     {
-        /// <summary>Executes a command exactly once. Every lack of room is reported as <see cref="QueueStatus.Full"/>.</summary>
+        /// <summary>Executes a command exactly once. Every exceeded capacity limit is reported as <see cref="QueueStatus.Full"/>.</summary>
         /// <exception cref="QueueUnavailableException">No quorum answered in time.</exception>
         public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellation = default)
         {

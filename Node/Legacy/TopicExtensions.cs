@@ -2,7 +2,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Legacy;
 
-/// <summary>The members that called a queue a topic.</summary>
+/// <summary>The former names of members, from when a queue was called a topic.</summary>
 public static class TopicExtensions
 {
     extension(QueueCommand command)

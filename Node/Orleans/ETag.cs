@@ -2,12 +2,15 @@ using System.Globalization;
 
 namespace Wetware.Orleans;
 
-/// <summary>An ETag is the revision of a key, and a key that does not exist has none.</summary>
+/// <summary>Converts between Orleans ETags and the revisions of keys. A key that does not exist has no ETag.</summary>
 internal static class ETag
 {
     public static string Of(ulong revision) => revision.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The ETag of a <see cref="LargeState"/> also counts its further parts, which the next write must replace.</summary>
+    /// <summary>
+    /// Returns "revision+count" for a <see cref="LargeState"/> that is split over further keys. The count tells the next write how many of
+    /// those keys to replace.
+    /// </summary>
     public static string Of(ulong revision, int further) => further == 0 ? Of(revision) : $"{Of(revision)}+{Of((ulong)further)}";
 
     public static (ulong Revision, int Further) Split(string? etag) =>

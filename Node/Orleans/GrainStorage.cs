@@ -91,7 +91,7 @@ internal sealed class GrainStorage(KeyStore store, IGrainStorageSerializer seria
 
     private static IEnumerable<string> PartKeys(string key, int further) => Enumerable.Range(1, further).Select(part => $"{key}/{part}");
 
-    /// <summary>Puts the parts of a state, and deletes those that its former one had beyond them.</summary>
+    /// <summary>Writes the parts of a state, and deletes the leftover parts if the previous state had more.</summary>
     private static void Replace(QueueTransaction change, string key, ReadOnlyMemory<byte>[] parts, int formerFurther)
     {
         foreach (var (i, name) in PartKeys(key, Math.Max(parts.Length - 1, formerFurther)).Prepend(key).Index())

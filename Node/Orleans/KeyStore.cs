@@ -39,7 +39,10 @@ internal sealed class KeyStore
 
     private KeyClient Keys => _session.Keys.In(_group);
 
-    /// <summary>Waits as long as the session does, because the other nodes may be starting too.</summary>
+    /// <summary>
+    /// Waits until the cluster answers a read. It uses the session's retry time instead of this store's timeout, because the other nodes
+    /// may still be starting.
+    /// </summary>
     public Task AwaitQuorumAsync(CancellationToken stop) => Keys.GetAsync(Root, stop);
 
     /// <summary>Lowers the timeout of later calls.</summary>

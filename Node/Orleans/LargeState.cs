@@ -11,7 +11,7 @@ namespace Wetware.Orleans;
 /// </summary>
 internal static class LargeState
 {
-    /// <summary>Bytes of a serialized state, which each write and read holds in memory.</summary>
+    /// <summary>The maximum size of a serialized state in bytes. Each write and read holds the whole state in memory.</summary>
     public const int BytesMax = 64 << 20;
 
     /// <summary>The most parts of a state. They must all fit into one transaction.</summary>

@@ -28,7 +28,9 @@ internal static class ProviderBuilders
         nameof(WetwareOrleansOptions.Timeout),
     ];
 
-    /// <summary>All providers share their options, so two sections must not disagree.</summary>
+    /// <summary>
+    /// Binds a provider's section to the options. All providers share one options object, so two sections must not disagree.
+    /// </summary>
     private static void Bind(IServiceCollection services, IConfigurationSection section)
     {
         if (

@@ -75,6 +75,6 @@ internal sealed class ReminderTable(KeyStore store) : IReminderTable
     private string KeyOf(GrainId grain, string name) =>
         $"{Table}{grain.GetUniformHashCode():X8}/{KeySegment.Of(grain)}/{KeySegment.Of(name)}";
 
-    /// <summary>The stored form. A grain's key need not be text.</summary>
+    /// <summary>The stored form of a reminder. The grain's type and key are bytes, because a key need not be text.</summary>
     private sealed record Row(byte[] GrainType, byte[] GrainKey, string Name, DateTime StartAt, TimeSpan Period);
 }

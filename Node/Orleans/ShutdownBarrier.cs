@@ -22,7 +22,9 @@ internal sealed partial class ShutdownBarrier(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A call that takes longer has lost its quorum, because the others have stopped.</summary>
+    /// <summary>
+    /// The timeout of a call during shutdown. A slower call is taken to mean that the quorum is lost, because the other nodes have stopped.
+    /// </summary>
     private static readonly TimeSpan s_callMax = TimeSpan.FromSeconds(3);
 
     private readonly Guid _id = Guid.NewGuid();
@@ -36,7 +38,7 @@ internal sealed partial class ShutdownBarrier(
     {
         OnStop(ServiceLifecycleStage.Last, EnterAsync);
 
-        // One stage later, the silo declares itself dead. The quorum may have gone since the stop began.
+        // Check the quorum again one stage before the silo declares itself dead, because it may have been lost since the stop began.
         OnStop(ServiceLifecycleStage.RuntimeInitialize + 2, _ => RequireQuorumAsync(token => store.GetAsync(Key, token)));
         OnStop(ServiceLifecycleStage.First, WaitAsync);
 
@@ -52,7 +54,7 @@ internal sealed partial class ShutdownBarrier(
         );
     }
 
-    /// <summary>If the call fails, each remaining step of the stop gets one short attempt.</summary>
+    /// <summary>Makes a call that needs a quorum. If it fails, each remaining step of the shutdown gets only one short attempt.</summary>
     private async Task RequireQuorumAsync(Func<CancellationToken, Task> call)
     {
         if (!await TryAsync(AskAsync, CancellationToken.None).ConfigureAwait(false))
@@ -86,7 +88,7 @@ internal sealed partial class ShutdownBarrier(
         }
     }
 
-    /// <summary>Returns whether others are still leaving.</summary>
+    /// <summary>Deletes the key that marks this silo as leaving. Returns whether other silos are still leaving.</summary>
     private async Task<bool> LeaveAsync(CancellationToken stop)
     {
         await store.DeleteAllAsync(Key, stop).ConfigureAwait(false);

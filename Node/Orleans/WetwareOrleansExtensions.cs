@@ -10,7 +10,9 @@ using Wetware.Core;
 
 namespace Wetware.Orleans;
 
-/// <summary>Puts Orleans on the <see cref="WetwareSession"/> of a host, which comes from an embedded node or from a client.</summary>
+/// <summary>
+/// Configures Orleans to use the host's <see cref="WetwareSession"/>, which comes from an embedded node or from a client.
+/// </summary>
 public static class WetwareOrleansExtensions
 {
     /// <summary>Uses Wetware for clustering, the default grain storage and reminders.</summary>

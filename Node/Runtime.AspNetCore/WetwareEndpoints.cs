@@ -47,7 +47,10 @@ public static class WetwareEndpoints
         ).All;
     }
 
-    /// <summary>Maps the endpoints for a host that replaces its node, and lets it add routes to those of the dashboard.</summary>
+    /// <summary>
+    /// Maps the endpoints for a host whose node can be replaced at run time. Also returns the dashboard's API, to which the host can add
+    /// routes.
+    /// </summary>
     internal static (IEndpointConventionBuilder All, HttpApi Dashboard) Map(
         IEndpointRouteBuilder routes,
         WetwareEndpointOptions options,

@@ -32,7 +32,9 @@ internal sealed class Delivery : Envelope
         /// </summary>
         Completed,
 
-        /// <summary>A call has taken the lease, to end it in another way.</summary>
+        /// <summary>
+        /// A call has taken over the lease to end it without a plain ack, for example to defer the message or move it to the dead letters.
+        /// </summary>
         Taken,
     }
 

@@ -4,7 +4,9 @@ using Wolverine.Transports.Sending;
 
 namespace Wetware.Wolverine;
 
-/// <summary>Publishes each envelope at once. The client joins concurrent ones to batches, so none waits for a timer.</summary>
+/// <summary>
+/// Publishes each envelope at once. The client batches concurrent publishes by itself, so no envelope waits for a batching timer.
+/// </summary>
 internal sealed class EndpointSender(WetwareEndpoint endpoint, bool isForDeadLetters) : ISender
 {
     public bool SupportsNativeScheduledSend => true;
@@ -30,7 +32,7 @@ internal sealed class EndpointSender(WetwareEndpoint endpoint, bool isForDeadLet
     /// </exception>
     public async ValueTask SendAsync(Envelope envelope)
     {
-        // A serializer can be asynchronous, and can add headers.
+        // Serialize the body before mapping the headers, because a serializer can be asynchronous and can add headers.
         await envelope.GetDataAsync().ConfigureAwait(false);
         try
         {

@@ -5,10 +5,13 @@ using Wolverine.Transports;
 
 namespace Wetware.Wolverine;
 
-/// <summary>The payload of a message is the serialized body of its envelope. All else is in headers with Wolverine's names.</summary>
+/// <summary>
+/// Converts between Wolverine envelopes and queue messages. The payload is the envelope's serialized body. All other fields are headers
+/// with Wolverine's names.
+/// </summary>
 internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, string>, Dictionary<string, string>>
 {
-    /// <summary>Room for the headers that Wolverine writes for most messages.</summary>
+    /// <summary>The initial capacity for headers: the number that Wolverine writes for most messages.</summary>
     private const int UsualHeaders = 17;
 
     private readonly Endpoint _endpoint;
@@ -53,7 +56,7 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
         };
     }
 
-    /// <summary>The dead letter of a message that has no envelope. It keeps the headers as they are.</summary>
+    /// <summary>Creates the dead letter for a message that cannot be read as an envelope. Its headers are kept unchanged.</summary>
     public static OutgoingMessage WriteMalformed(in QueueMessage message, Uri source, Exception failure)
     {
         var reason = new Envelope { Destination = source };
@@ -67,7 +70,9 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
         return new(message.Payload, new() { Headers = headers }) { IsRepeat = true };
     }
 
-    /// <summary>A message from outside Wolverine gets an id, and the listener's default content type.</summary>
+    /// <summary>
+    /// Fills an envelope from a message. A message from outside Wolverine gets an id, and the listener's default content type.
+    /// </summary>
     /// <exception cref="FormatException">A header is malformed.</exception>
     public void Read(in QueueMessage message, Envelope envelope)
     {

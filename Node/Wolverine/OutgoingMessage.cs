@@ -3,7 +3,7 @@ using Wolverine;
 
 namespace Wetware.Wolverine;
 
-/// <summary>A message in the terms of the cluster, for any queue.</summary>
+/// <summary>The payload and publish options of a message, independent of the queue that it is sent to.</summary>
 internal readonly record struct OutgoingMessage(ReadOnlyMemory<byte> Payload, PublishOptions Options)
 {
     /// <summary>
@@ -12,7 +12,10 @@ internal readonly record struct OutgoingMessage(ReadOnlyMemory<byte> Payload, Pu
     /// </summary>
     public bool IsRepeat { get; init; }
 
-    /// <summary>The partition for the message, and its options there. A queue with deduplication needs a key, and others refuse one.</summary>
+    /// <summary>
+    /// The partition for the message, and its options there. A queue with deduplication requires a deduplication key, and any other queue
+    /// rejects such a key.
+    /// </summary>
     public (MessageQueue Partition, PublishOptions Options) For(PartitionedQueue queue)
     {
         var options = queue.Partitions[0].Options.Dedupe ? Options with { Key = PublishOptions.Keyed(DedupeKey()).Key } : Options;

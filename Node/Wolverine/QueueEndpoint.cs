@@ -62,7 +62,7 @@ internal class QueueEndpoint : WetwareEndpoint
         return queue;
     }
 
-    /// <summary>Runs beside a listener, until that stops.</summary>
+    /// <summary>Does background upkeep of the queue for as long as its listener runs.</summary>
     public virtual Task MaintainAsync(CancellationToken stop) => Task.CompletedTask;
 
     public override async ValueTask PublishAsync(OutgoingMessage message)
@@ -115,7 +115,7 @@ internal class QueueEndpoint : WetwareEndpoint
         }
         catch (WetwareException other) when (other.Reason == FailureReason.Conflict)
         {
-            // Another program has just created it with its own options.
+            // Another program has just created the queue with its own options.
         }
 
         return await Transport.Session.Queues.FindPartitionedAsync(Name, stop).ConfigureAwait(false);

@@ -39,7 +39,7 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
     private ILogger Logger => endpoint.Transport.Logger;
 
-    /// <exception cref="WetwareException">The cluster has refused the queue or a subscription, which waiting does not change.</exception>
+    /// <exception cref="WetwareException">The cluster has refused the queue or a subscription. Retrying would not help.</exception>
     public async Task StartAsync()
     {
         _consumer = RunAsync();
@@ -84,7 +84,8 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _disposed.CancelAsync().ConfigureAwait(false);
 
-        // An error policy that pauses the listener calls this from a handler, which would wait for itself.
+        // Do not await the consumer from one of its own handlers, which would deadlock. An error policy that pauses the listener calls this
+        // from a handler.
         if (!_isInConsumer.Value)
         {
             await _consumer.ConfigureAwait(false);
@@ -175,7 +176,8 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
             return;
         }
 
-        // The cluster's clock decides. If the local one is behind, Wolverine would schedule the message again, in memory.
+        // The message is due by the cluster's clock. Clear a scheduled time that is still ahead of the local clock, or Wolverine would
+        // schedule the message again, in memory.
         delivery.ScheduledTime = delivery.ScheduledTime > DateTimeOffset.UtcNow ? null : delivery.ScheduledTime;
         await receiver.ReceivedAsync(this, delivery).ConfigureAwait(false);
         if (!delivery.Settled.IsCompleted && endpoint.Mode == EndpointMode.Inline)

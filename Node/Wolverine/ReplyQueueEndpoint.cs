@@ -84,7 +84,7 @@ internal sealed class ReplyQueueEndpoint : QueueEndpoint
         }
         catch (WetwareException gone) when (gone.Reason == FailureReason.NotFound)
         {
-            // Another process was faster.
+            // Another process has already deleted the queue.
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class ReplyQueueEndpoint : QueueEndpoint
         }
         catch (Exception ended) when (ended is OperationCanceledException or ObjectDisposedException)
         {
-            // The key expires, and another process deletes the queue.
+            // Give up. This process's key will expire, and another process will then delete the queue.
         }
         catch (WetwareException failure)
         {

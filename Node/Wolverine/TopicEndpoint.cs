@@ -53,7 +53,7 @@ internal sealed class TopicEndpoint(WetwareTransport transport, string name)
             }
             catch (WetwareException stale) when (stale.Reason is FailureReason.Conflict or FailureReason.NotFound)
             {
-                // It had no effect. Unless the subscribers have changed, another attempt would fail too.
+                // The publish had no effect. Retry only if the subscribers have changed, because otherwise it would fail again.
                 var current = _cached = await FindSubscribersAsync().ConfigureAwait(false);
                 if (current.IsSameAs(subscribers))
                 {

@@ -3,13 +3,13 @@ namespace Wetware.Wolverine;
 /// <summary>The limits and periods of the transport.</summary>
 internal static class TransportLimits
 {
-    /// <summary>The client's limit of a consumer's handlers, and of its prefetched messages.</summary>
+    /// <summary>The maximum that the client allows for a consumer's concurrent handlers, and also for its prefetched messages.</summary>
     public const int LeasesMax = 1_024;
 
-    /// <summary>The default of Wolverine's RabbitMQ transport.</summary>
+    /// <summary>The default number of prefetched messages, the same as in Wolverine's RabbitMQ transport.</summary>
     public const int PrefetchDefault = 100;
 
-    /// <summary>The cluster's limit of a queue's name. Topics have the same one.</summary>
+    /// <summary>The maximum length of a queue's name in bytes, as the cluster requires. Topic names have the same limit.</summary>
     public const int NameBytesMax = 255;
 
     /// <summary>The range of visibility timeouts that a consumer accepts.</summary>

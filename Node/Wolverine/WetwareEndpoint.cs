@@ -30,7 +30,7 @@ internal abstract class WetwareEndpoint : Endpoint
     /// <summary>Returns when a majority has the message on disk.</summary>
     public abstract ValueTask PublishAsync(OutgoingMessage message);
 
-    /// <summary>Reads from the cluster what a publish needs.</summary>
+    /// <summary>Looks up the queues that a publish to this endpoint goes to.</summary>
     public abstract Task ResolveAsync();
 
     protected override ISender CreateSender(IWolverineRuntime runtime) => new EndpointSender(this, isForDeadLetters: false);

@@ -25,7 +25,7 @@ internal sealed class WetwareTransport() : TransportBase<WetwareEndpoint>(Scheme
 
     internal ILogger Logger => _logger ?? throw NotStarted();
 
-    /// <exception cref="ArgumentException">The cluster or an address cannot have this name.</exception>
+    /// <exception cref="ArgumentException">The name is not valid in the cluster, or cannot be part of a URI.</exception>
     public static Uri AddressOf(string kind, string name)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);

@@ -4,7 +4,9 @@ using Wolverine.Configuration;
 
 namespace Wetware.Wolverine;
 
-/// <summary>Puts Wolverine on the <see cref="WetwareSession"/> of a host, which comes from an embedded node or from a client.</summary>
+/// <summary>
+/// Configures Wolverine to use the host's <see cref="WetwareSession"/>, which comes from an embedded node or from a client.
+/// </summary>
 public static class WetwareWolverineExtensions
 {
     /// <summary>

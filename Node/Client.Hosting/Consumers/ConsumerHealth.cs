@@ -40,7 +40,7 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
 
     public void OnHandlerRecovered() => _handler = null;
 
-    /// <param name="reason">Why it cannot consume.</param>
+    /// <param name="reason">Why the consumer cannot consume.</param>
     /// <param name="isAwaited">Whether the consumer is configured to wait for its queue, and has not found the queue yet.</param>
     public void OnFailed(string reason, bool isAwaited)
     {

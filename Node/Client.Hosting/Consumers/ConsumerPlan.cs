@@ -13,7 +13,8 @@ internal sealed record ConsumerPlan(
 )
 {
     /// <summary>
-    /// Whether it comes from a <see cref="QueueBuilder{T}"/>. It then creates a handler at the start, and waits for the declared queues.
+    /// Whether the consumer was declared with a <c>QueueBuilder</c>. Such a consumer creates a handler at startup as a check, and waits
+    /// until all declared queues are open.
     /// </summary>
     public bool IsDeclared { get; init; }
 

@@ -16,7 +16,7 @@ internal sealed partial class ConsumerQueue(string name, QueueOptions? createWit
 
     private volatile HealthCondition? _condition;
 
-    /// <summary>Safe for concurrent use.</summary>
+    /// <summary>The condition that reports a missing option; null if none is missing. Safe for concurrent use.</summary>
     public HealthCondition? Condition => _condition;
 
     public bool HasOpened { get; private set; }

@@ -63,7 +63,7 @@ internal sealed partial class HostedConsumer : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // The host stops its services one after another. All consumers begin to drain before that.
+        // The host stops its services one after another. Listen to ApplicationStopping too, so that all consumers begin to drain at once.
         var lifetime = _services.GetRequiredService<IHostApplicationLifetime>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lifetime.ApplicationStopping);
         var watching = _queue.WatchAsync(stop.Token);
@@ -151,8 +151,8 @@ internal sealed partial class HostedConsumer : BackgroundService
         await queue.ProcessAsync(handle, handling, run.Token).ConfigureAwait(false);
     }
 
-    /// <summary>Creates a handler without a message.</summary>
-    /// <returns>Why that has failed; null if it has not.</returns>
+    /// <summary>Creates a handler without giving it a message, to check that it can be created.</summary>
+    /// <returns>The exception if the creation failed; otherwise null.</returns>
     private async Task<Exception?> TryHandlerAsync()
     {
         try
@@ -191,7 +191,8 @@ internal sealed partial class HostedConsumer : BackgroundService
             }
             catch (Exception failure)
             {
-                // That is not the fault of the message, so it loses no attempt, and other instances of the application get it.
+                // The handler could not be created, which is not the message's fault. Release the message without counting an attempt, so
+                // that another instance of the application can handle it.
                 _health.OnHandlerFailed(failure);
                 await run.CancelAsync().ConfigureAwait(false);
                 await message.Lease.ReleaseAsync().ConfigureAwait(false);

@@ -8,7 +8,9 @@ public sealed record QueueConsumerOptions
     /// <summary>The defaults.</summary>
     public static QueueConsumerOptions Default { get; } = new();
 
-    /// <summary>Its concurrency, retries and drain. Errors go to the host's log, and to <see cref="HandlerOptions.OnError"/>.</summary>
+    /// <summary>
+    /// The consumer's concurrency, retries and drain. Errors go to the host's log, and to <see cref="HandlerOptions.OnError"/>.
+    /// </summary>
     public HandlerOptions Handling { get; init; } = HandlerOptions.Default;
 
     /// <summary>

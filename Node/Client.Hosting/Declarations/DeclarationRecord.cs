@@ -11,7 +11,9 @@ namespace Wetware.Client.Hosting;
 /// rollback it must. So it marks the record as claimed, and each copy of B removes that mark. If the mark stays for a minute, no copy of B
 /// runs, and A takes over.
 /// </remarks>
-/// <param name="Queue">Identifies the queue. One that is created again has none of the declared options.</param>
+/// <param name="Queue">
+/// The queue's identity. It changes if the queue is deleted and created again, and then all declared options must be applied again.
+/// </param>
 /// <param name="Current">The options that are in force; null before the first declaration.</param>
 /// <param name="Former">The options that were in force before, the latest first.</param>
 /// <param name="Pending">The names of the options that the queue may not have yet. The others keep what an operator has set.</param>
@@ -24,10 +26,12 @@ internal sealed partial record DeclarationRecord(
     bool IsClaimed
 )
 {
-    /// <summary>Former declarations that are remembered. An older one counts as new.</summary>
+    /// <summary>
+    /// The maximum number of former declarations that are remembered. A forgotten declaration counts as new if it appears again.
+    /// </summary>
     private const int FormerMax = 16;
 
-    /// <exception cref="WetwareException">The key has another value, which must not be overwritten.</exception>
+    /// <exception cref="WetwareException">The key's value is not a declaration record, so it must not be overwritten.</exception>
     public static DeclarationRecord Read(KeyEntry? entry)
     {
         try
@@ -46,10 +50,12 @@ internal sealed partial record DeclarationRecord(
 
     public bool IsCurrent(Dictionary<string, string> options) => Current is not null && AreSame(Current, options);
 
-    /// <summary>Returns the record after a copy has made its declaration; this one if nothing changes.</summary>
-    /// <param name="options">What it declares.</param>
-    /// <param name="queue">The queue that it has found.</param>
-    /// <param name="insists">Whether it takes over even from a later declaration.</param>
+    /// <summary>
+    /// Returns the record that results when a running copy of the application declares its options; this same record if nothing changes.
+    /// </summary>
+    /// <param name="options">The options that the copy declares.</param>
+    /// <param name="queue">The identity of the queue that the copy has found.</param>
+    /// <param name="insists">Whether the options take effect even if a later declaration has replaced them.</param>
     public DeclarationRecord Declare(Dictionary<string, string> options, string queue, bool insists)
     {
         var isCurrent = IsCurrent(options);

@@ -3,7 +3,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>The options of a queue as texts by their stored names, without those that have their defaults.</summary>
+/// <summary>
+/// Converts the options of a queue to a dictionary from stored name to text. Options with their default values are left out.
+/// </summary>
 internal static class DeclaredOptions
 {
     /// <summary>All options that an update can change.</summary>

@@ -5,7 +5,9 @@ namespace Wetware.Client.Hosting;
 /// <summary>The handle of a declared queue. It exists before the queue is open, and its calls wait for that. Safe for concurrent use.</summary>
 internal sealed class DeclaredQueue<T>(QueueReconciler reconciler, IPayloadSerializer<T> serializer) : IMessageQueue<T>, IQueueHandle<T>
 {
-    /// <summary>The last partition that was used, which saves an allocation for each message of an ordinary queue.</summary>
+    /// <summary>
+    /// The typed wrapper of the most recently used partition. For an unpartitioned queue, this cache saves an allocation for each message.
+    /// </summary>
     private MessageQueue<T>? _typed;
 
     public QueueReconciler Reconciler => reconciler;

@@ -103,7 +103,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
 
     private async Task RunAsync()
     {
-        // The rounds do not belong to the trace of the first caller.
+        // Detach this background loop from the trace of the caller that happened to start it.
         Activity.Current = null;
         var stop = _stop.Token;
         var retry = QueueProcessor.OutageRetry();

@@ -55,6 +55,6 @@ internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareS
     private static string HashOf(RecurringPublish definition) =>
         Convert.ToHexStringLower(SHA256.HashData(RecurringCodec.Encode(new() { Definition = definition })));
 
-    /// <summary>Marks a name as declared among the services of a host.</summary>
+    /// <summary>A marker in the host's services which records that a recurring publish with this name is already declared.</summary>
     public sealed record Declared(string Name);
 }

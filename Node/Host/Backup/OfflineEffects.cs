@@ -62,7 +62,8 @@ internal static class OfflineEffects
                 continue;
             }
 
-            // If the program is bound to a node whose folder was read, nothing is left to guess.
+            // Give the general warning about lost private folders only if the program's node is not among the data folders that were read.
+            // For those, it is known which private folders exist.
             var subject = $"program {program.Name}";
             if (program.Spec.FolderBytes > 0 && !folders.Any(folder => folder.Peer == program.Node))
             {
@@ -85,7 +86,10 @@ internal static class OfflineEffects
         }
     }
 
-    /// <summary>Names the private folders with files that a program has in a data folder which the recovery only reads.</summary>
+    /// <summary>
+    /// Reports a program's non-empty private folders in another node's data folder. The recovery only reads that folder, and does not copy
+    /// them.
+    /// </summary>
     private static IEnumerable<Effect> OfPrivateFolders(StoredProgram program, SurvivingFolder other, SurvivingFolder kept)
     {
         var target = Path.Combine(kept.Path, ProgramStore.Service);

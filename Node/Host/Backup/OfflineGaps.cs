@@ -15,7 +15,9 @@ namespace Wetware.Host.Backup;
 /// </summary>
 internal static class OfflineGaps
 {
-    /// <summary>Skips numbers of queues and revisions. Existing queues and keys keep theirs.</summary>
+    /// <summary>
+    /// Advances a group's next queue number and revision by a large gap. Existing queues and keys keep their numbers and revisions.
+    /// </summary>
     public static void LeaveIn(OfflineGroup group, DateTimeOffset now)
     {
         var machine = group.Machine.Current;

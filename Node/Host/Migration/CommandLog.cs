@@ -17,7 +17,7 @@ namespace Wetware.Host.Migration;
 /// <param name="payloads">Where the queues' state machine stores payloads.</param>
 internal sealed class CommandLog(Action<Entry> append, LogIndex last, Term term, ulong time, PayloadOptions payloads) : IDisposable
 {
-    /// <summary>The bytes of keys and payloads at which a transaction is full, and the next one begins.</summary>
+    /// <summary>The size at which a transaction is full and the next one begins, in bytes of keys and payloads.</summary>
     private const int BatchBytes = 512 << 10;
 
     private readonly QueueMachine _machine = new(payloads);

@@ -65,7 +65,10 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
 
     private static CanonicalUrl? Parse(string text) => CanonicalUrl.TryParse(text, out var url) ? url : null;
 
-    /// <summary>Reads a task, whose URL may have another canonical form in this release; null if it has none.</summary>
+    /// <summary>
+    /// Reads a URL task and canonicalizes its URL by this release's rules. Returns null if the task is malformed, or its URL has no
+    /// canonical form.
+    /// </summary>
     private static UrlTask? ReadTask(ReadOnlyMemory<byte> bytes)
     {
         using var message = new MessageReader();

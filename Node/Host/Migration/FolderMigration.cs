@@ -18,7 +18,7 @@ namespace Wetware.Host.Migration;
 /// <param name="stop">Interrupts the migration.</param>
 internal sealed class FolderMigration(DataFolder folder, ILogger logger, CancellationToken stop)
 {
-    // The suffixes of the log's folder: while it is written, when it is complete, and of the old one.
+    // The suffixes of the folder names of the new log while it is written, of the complete new log, and of the old log that is kept.
     private const string Incomplete = ".migrating";
     private const string Complete = ".migrated";
     private const string Kept = ".format-2";
@@ -34,8 +34,8 @@ internal sealed class FolderMigration(DataFolder folder, ILogger logger, Cancell
             return;
         }
 
-        // Open the folder separately from the node. A failed start removes the files that appeared after it opened the folder, and
-        // these must stay.
+        // Open the folder separately from the node. A failed start removes the files that appeared after it opened the folder, and the
+        // migrated files must not be among them.
         using var folder = DataFolder.Open(dataFolder);
         try
         {

@@ -18,7 +18,7 @@ namespace Wetware.Host.Migration;
 /// <param name="Current">The member's current term.</param>
 internal readonly record struct ImportTerms(Term Commands, Term Current)
 {
-    // Together 52 bits, so that terms stay exact as JSON numbers.
+    // The bit widths of the three fields of an encoded term. They total 52 bits, so that terms stay exact as JSON numbers.
     private const int TermBits = 16;
     private const int IndexBits = 33;
     private const int VoterBits = 3;

@@ -21,7 +21,7 @@ namespace Wetware.Host.Migration;
 /// </summary>
 internal sealed class LogConverter
 {
-    /// <summary>Bytes of entries after which they are written to disk.</summary>
+    /// <summary>Appended entries are flushed to disk whenever they reach this many bytes.</summary>
     private const int FlushBytes = 4 << 20;
 
     private readonly OldLog _old;

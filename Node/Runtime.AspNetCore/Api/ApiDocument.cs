@@ -6,11 +6,11 @@ using Wetware.Core;
 namespace Wetware.AspNetCore.Api;
 
 /// <summary>
-/// The OpenAPI document. It is generated ahead and embedded, so that the package brings no OpenAPI library into an application.
+/// The OpenAPI document. It is generated in advance and embedded, so that the package brings no OpenAPI library into an application.
 /// </summary>
 internal static class ApiDocument
 {
-    /// <summary>Stands in the file for the version of the build.</summary>
+    /// <summary>The text in the embedded document that is replaced by the version of the running build.</summary>
     public const string VersionPlaceholder = "0.0.0-unversioned";
 
     public static Reply Load()

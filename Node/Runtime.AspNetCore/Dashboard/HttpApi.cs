@@ -163,7 +163,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
             using var life = stop.WithTimeout(TimeSpan.FromTicks(Math.Clamp(call.Valid.Ticks, 0, HttpLimits.StreamTimeMax.Ticks)));
             var response = call.Context.Response;
             response.ContentType = EventSourceRetry.MediaType;
-            // Without it, nginx holds events back.
+            // Without this header, nginx buffers the events.
             response.Headers["X-Accel-Buffering"] = "no";
             await foreach (var item in events(life.Token))
             {

@@ -40,7 +40,9 @@ internal sealed class HttpCall(HttpContext context, WetwareRuntime node, HeldSes
     /// </summary>
     public bool May(string service, string action, string name = "") => rights?.Allows(service, action, name) ?? true;
 
-    /// <summary>Guards data that no capability of a session provides.</summary>
+    /// <summary>
+    /// Checks a right of the caller. Use it for data that is read from the node directly, where the session cannot check the right.
+    /// </summary>
     /// <exception cref="WetwareException">The caller does not have the right.</exception>
     public void Require(string service, string action) => rights?.Require(service, action, "");
 

@@ -4,7 +4,7 @@ using Wetware.Core;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>The log messages of the dashboard. Event ids are unique together with the host's.</summary>
+/// <summary>The log messages of the dashboard. Event ids do not overlap with those of the node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1800, LogLevel.Information, "{Done}, as {Account} asked over HTTP from {Address}")]

@@ -29,7 +29,8 @@ internal static class PublicRoutes
         {
             var file = name[PagePrefix.Length..];
             Get(routes, file == Index ? "/" : "/" + file, request =>
-                // Below a prefix, the relative links of the page need the slash.
+                // Redirect to the path with a trailing slash. The page's relative links need it when the dashboard is mapped under a
+                // prefix.
                 file == Index
                 && (request.PathBase + request.Path).ToUriComponent() is [.., not '/'] path
                     ? Results.LocalRedirect(path + "/")

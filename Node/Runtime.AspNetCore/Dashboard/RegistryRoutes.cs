@@ -35,7 +35,8 @@ internal static class RegistryRoutes
         CancellationToken stop
     )
     {
-        // The web server decodes everything in a path but the slash, so its result is ambiguous.
+        // Read the name from the raw request target. The web server decodes everything in a path except %2F, so two names can give the same
+        // decoded path.
         var path = call.Context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
         var name = path.IndexOf(All + "/", StringComparison.Ordinal) is var at and >= 0
             ? Uri.UnescapeDataString(path.AsSpan(at + All.Length + 1))
@@ -74,7 +75,7 @@ internal static class RegistryRoutes
         }
     }
 
-    /// <summary>Null for a field that is absent. Another type is refused, and so is text that is not Unicode.</summary>
+    /// <summary>Reads a string field; null if it is absent. A field of another JSON type is rejected, and so is invalid Unicode.</summary>
     private static string? Text(JsonElement field)
     {
         try

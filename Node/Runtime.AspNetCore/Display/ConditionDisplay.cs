@@ -19,7 +19,7 @@ internal static class ConditionDisplay
             remedy = condition.Remedy,
         };
 
-    /// <summary>All but the message and the remedy.</summary>
+    /// <summary>The heading of a condition: its severity, kind, subject and member.</summary>
     public static string Title(HealthCondition condition) =>
         $"{Word(condition.Severity)} {condition.Kind} ({condition.Subject}{(condition.Replica == NodeId.None ? "" : $", member {condition.Replica}")})";
 

@@ -4,7 +4,7 @@ namespace Wetware.AspNetCore.Requests;
 
 /// <summary>
 /// A browser's EventSource connects again after a stream has ended, but gives up for good at any status other than 200 (HTML standard,
-/// section 9.2). So it gets a transient failure as a stream with one event.
+/// section 9.2). So a transient failure is sent to it with status 200, as a stream with one event.
 /// </summary>
 internal static class EventSourceRetry
 {

@@ -90,8 +90,8 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
     }
 
     /// <summary>
-    /// Whether a request without a token is served. Its address never counts: a plain proxy adds no header that would reveal it, so a
-    /// request from this host can be anybody's.
+    /// Whether a request without a token is served. The client's address is never considered: a local proxy need not add a forwarding
+    /// header, so a request from localhost can come from anyone.
     /// </summary>
     private bool IsAnonymous(NodeRun run, RouteKind kind) =>
         (options.AllowAnonymousDashboard && kind != RouteKind.Api)

@@ -78,7 +78,7 @@ internal static class RequestHeaders
     }
 
     /// <summary>Checks a body against its digests (RFC 9530, and its predecessors).</summary>
-    /// <exception cref="BadHttpRequestException">One differs, or a header has no known algorithm.</exception>
+    /// <exception cref="BadHttpRequestException">A digest does not match, or a header has no known algorithm.</exception>
     public static void VerifyDigests(HttpRequest request, ReadOnlySpan<byte> body)
     {
         foreach (var name in s_digests)

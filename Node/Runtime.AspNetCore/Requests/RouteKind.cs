@@ -9,7 +9,10 @@ internal enum RouteKind
     /// <summary>A route of the dashboard that shows users' data, or changes anything. It needs a token, unless an option opens it.</summary>
     Data,
 
-    /// <summary>Nodes and groups, for rollouts and monitoring. A token is optional, and limits the rights.</summary>
+    /// <summary>
+    /// A route that shows the status of nodes and groups, for rollouts and monitoring. A token is optional; if one is sent, its account's
+    /// rights apply.
+    /// </summary>
     Status,
 
     /// <summary>The metrics. A token is ignored.</summary>

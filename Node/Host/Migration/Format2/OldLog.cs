@@ -21,7 +21,7 @@ internal sealed class OldLog : IDisposable
     private const int ChecksumAt = 8;
     private const int FormatAt = 12;
 
-    /// <summary>Bytes of an entry before its command.</summary>
+    /// <summary>The size in bytes of the header that precedes the command in a log entry.</summary>
     private const int HeaderBytes = 16;
     private const ulong PageBytes = 1 << 20;
     private const ulong FolderMask = (1 << 24) - 1;
@@ -71,7 +71,7 @@ internal sealed class OldLog : IDisposable
         && BinaryPrimitives.ReadInt32LittleEndian(copy.AsSpan(FormatAt)) == 2;
 
     /// <summary>Loads the latest snapshot into <see cref="State"/>.</summary>
-    /// <returns>Its members; none if this node never was a member.</returns>
+    /// <returns>The cluster's members according to the snapshot; empty if this node never was a member.</returns>
     /// <exception cref="StorageException">A snapshot, a vote or the end of the log is lost.</exception>
     /// <exception cref="LogException">The snapshot or an entry is damaged.</exception>
     public List<MemberInfo> Load()

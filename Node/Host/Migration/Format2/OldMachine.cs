@@ -90,7 +90,7 @@ internal sealed class OldMachine(OldState state, OldSessions sessions)
         }
     }
 
-    /// <returns>The bytes of the list in its reply.</returns>
+    /// <returns>The encoded size in bytes of the list in the command's reply.</returns>
     private int Execute(StructReader wire, ulong session)
     {
         switch (KindOf(wire))

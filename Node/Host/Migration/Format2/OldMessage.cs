@@ -11,13 +11,15 @@ internal sealed class OldMessage(OldQueue queue, ulong offset, byte[] payload)
 
     public byte[] Payload => payload;
 
-    /// <summary>The first five states have the same numbers in every format.</summary>
+    /// <summary>
+    /// The message's state. The first five values of the enum have the same numbers in every format, so format 2 can use it.
+    /// </summary>
     public MessageState State { get; set; }
 
-    /// <summary>The place among the ready messages; 0 if it is not ready.</summary>
+    /// <summary>The message's position in the delivery order of the ready messages; 0 if it is not ready.</summary>
     public ulong Order { get; set; }
 
-    /// <summary>When its lease or delay ends; 0 for neither.</summary>
+    /// <summary>When the message's lease or delay ends, in Unix milliseconds; 0 if it has neither.</summary>
     public ulong At { get; set; }
 
     public uint Lease { get; set; }

@@ -24,7 +24,7 @@ internal sealed record OldOperation(OperationKind? Kind, uint Queue)
 
     public uint Lease { get; private init; }
 
-    /// <summary>The delay or the visibility.</summary>
+    /// <summary>The delay or the visibility timeout, depending on the kind of operation.</summary>
     public uint Milliseconds { get; private init; }
 
     public bool GivesBack { get; private init; }

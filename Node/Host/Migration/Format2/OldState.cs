@@ -7,7 +7,7 @@ internal sealed class OldState
 {
     private readonly SortedSet<(ulong At, uint Queue, ulong Offset)> _timers = [];
 
-    /// <summary>In the order of their numbers, which count from 1.</summary>
+    /// <summary>The queues in the order of their numbers, which start at 1.</summary>
     public List<OldQueue> Queues { get; } = [];
 
     /// <summary>The latest time of any command, in Unix milliseconds.</summary>
@@ -46,7 +46,7 @@ internal sealed class OldState
         }
     }
 
-    /// <summary>Adds a message, with its timer if it has a time.</summary>
+    /// <summary>Adds a message, and starts a timer if the message is leased or delayed.</summary>
     public void Add(OldMessage message)
     {
         message.Queue.Messages.Add(message.Offset, message);

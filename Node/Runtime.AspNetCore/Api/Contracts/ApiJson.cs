@@ -35,8 +35,8 @@ internal static class ApiJson
         return options;
     }
 
-    /// <summary>Reads a body. An empty one stands for an empty object.</summary>
-    /// <exception cref="WetwareException">It is malformed, or has too many parts.</exception>
+    /// <summary>Deserializes a request body. An empty body counts as an empty object.</summary>
+    /// <exception cref="WetwareException">The body is malformed, or has too many JSON tokens.</exception>
     public static T Read<T>(ReadOnlySpan<byte> body)
     {
         var json =
@@ -60,7 +60,9 @@ internal static class ApiJson
         }
     }
 
-    /// <summary>The serializer has no limit on the number of objects, and accepts null for the whole body and in lists.</summary>
+    /// <summary>
+    /// Rejects what the serializer would accept: too many JSON tokens, and null as the whole body or as an element of a list.
+    /// </summary>
     private static void Check(ReadOnlySpan<byte> json)
     {
         var (count, last) = (0, JsonTokenType.None);
@@ -75,7 +77,7 @@ internal static class ApiJson
         PeerText.Require("the body's number of names and values", count, ExceededLimit.Of(HttpLimits.JsonTokensMax));
     }
 
-    /// <summary>Reads a string or a number with a reader of the command line.</summary>
+    /// <summary>Converts a JSON string or number with the same parser that the command line uses.</summary>
     private sealed class TextConverter<T>(Func<string, T> read, Func<T, string> write) : JsonConverter<T>
     {
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

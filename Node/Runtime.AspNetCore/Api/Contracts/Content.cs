@@ -4,7 +4,7 @@ using System.Text.Unicode;
 
 namespace Wetware.AspNetCore.Api.Contracts;
 
-/// <summary>A JSON object with a payload or a value, in one of two fields.</summary>
+/// <summary>A JSON object that carries a message's payload or a key's value, either as text or as base64.</summary>
 internal abstract record Content
 {
     [Description("The content as text. Exactly one of text and base64 is present.")]
@@ -13,7 +13,7 @@ internal abstract record Content
     [Description("The content in base64. Responses use it for what is not text in UTF-8.")]
     public byte[]? Base64 { get; init; }
 
-    /// <summary>The content of either field. Being internal, it is not a field itself.</summary>
+    /// <summary>The bytes from whichever of the two fields is set. The property is internal, so it does not appear in the JSON.</summary>
     internal ReadOnlyMemory<byte> Bytes
     {
         get =>

@@ -11,7 +11,10 @@ internal enum Acceptance
     LimitReached,
     Forwarded,
 
-    /// <summary>Below cluster level 5: an earlier request with the idempotency key has taken effect, and its response is lost.</summary>
+    /// <summary>
+    /// An earlier request with the same idempotency key has taken effect, but its response is lost. Occurs only below cluster level 5 (the
+    /// version of the replicated behaviour).
+    /// </summary>
     Committed,
 }
 
@@ -65,7 +68,7 @@ internal sealed record MessageBatch
     public required IReadOnlyList<NewMessage> Messages { get; init; }
 }
 
-/// <summary>What has become of a message.</summary>
+/// <summary>The result of publishing one message.</summary>
 internal sealed record Published(Acceptance Outcome)
 {
     [Description("The offset of an accepted message in its queue or partition.")]

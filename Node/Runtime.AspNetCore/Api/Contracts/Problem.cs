@@ -23,7 +23,9 @@ internal sealed record Problem(
     [Description("The name of the exceeded limit.")]
     public string? Limit { get; init; }
 
-    /// <summary>Returns null for a bug, which the web server logs.</summary>
+    /// <summary>
+    /// Converts an expected failure to problem details. Returns null for any other exception, which is a bug that the web server logs.
+    /// </summary>
     public static Problem? Of(Exception failure) =>
         failure switch
         {

@@ -52,7 +52,9 @@ internal sealed record QueueSettings
             Partitions = (byte)partitions,
         };
 
-    /// <summary>Applies a merge patch (RFC 7396) with the names of its fields.</summary>
+    /// <summary>
+    /// Applies a JSON merge patch (RFC 7396). Only the settings in <c>named</c>, the fields that the patch contains, are changed.
+    /// </summary>
     public QueueSettings Merge(QueueSettings patch, IReadOnlySet<string> named) =>
         new()
         {

@@ -48,7 +48,7 @@ internal record RecurringSettings : Content
         };
 }
 
-/// <summary>A recurring publish, and how far it is.</summary>
+/// <summary>A recurring publish with its progress: the number of published occurrences, and the time of the next one.</summary>
 internal sealed record RecurringSummary(string Name, bool Paused, long Published) : RecurringSettings
 {
     [Description("The next occurrence. It is in the past while it is late.")]

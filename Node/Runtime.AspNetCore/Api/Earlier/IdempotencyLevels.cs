@@ -6,15 +6,16 @@ using Wetware.Protocol;
 namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>
-/// Until an upgrade is finalized, a command may be unable to record its reply, and a repeat can reach a node of an earlier release. So
-/// this folder keeps the protocols of releases 0.3 and 0.4. Afterwards, they only answer for the records that they have written.
+/// Chooses between the current protocol for idempotency keys and those of releases 0.3 and 0.4, which this folder keeps. The old protocols
+/// are needed until an upgrade is finalized: a command may be unable to record its own reply, and a retry can reach a node of an earlier
+/// release. Afterwards, they only answer retries whose records they have written.
 /// </summary>
 internal static class IdempotencyLevels
 {
     /// <param name="call">The request.</param>
-    /// <param name="serve">Serves it through the client, with its idempotency key if it has one.</param>
-    /// <param name="serveEarlier">Serves it with a protocol of this folder.</param>
-    /// <param name="level">The level from which its commands take a key.</param>
+    /// <param name="serve">Serves the request with the current protocol. It receives the idempotency key, or null if there is none.</param>
+    /// <param name="serveEarlier">Serves the request with the protocol of an earlier release.</param>
+    /// <param name="level">The lowest cluster level at which the request's commands accept an idempotency key.</param>
     public static async Task<Reply> ChooseAsync(
         ApiCall call,
         Func<string?, Task<Reply>> serve,

@@ -12,12 +12,15 @@ namespace Wetware.AspNetCore.Api.Earlier;
 /// <summary>What the cluster knows about a request with an idempotency key.</summary>
 /// <param name="Revision">The revision of the record.</param>
 /// <param name="Reply">The response; null until it is stored.</param>
-/// <param name="Intent">Until then, what the first attempt has chosen, and all attempts must use: a place, a ticket, queues.</param>
+/// <param name="Intent">
+/// Until the response is stored: the ids that the first attempt has chosen and every retry must reuse, such as a command's session and
+/// sequence number, a lock ticket, or queues.
+/// </param>
 internal sealed record Recorded(ulong Revision, Reply? Reply, ulong[] Intent);
 
 /// <summary>
-/// A record that the node writes itself. Its name is a hash of the idempotency key, below the account. Its value is a hash of the
-/// request and a <see cref="RequestNote"/>. Nodes of all releases share this format.
+/// The replicated key in which a node records a request with an idempotency key. Its name is the account's prefix and a hash of the
+/// idempotency key. Its value is a hash of the request, followed by a <see cref="RequestNote"/>. Nodes of all releases share this format.
 /// </summary>
 internal sealed class IdempotencyRecord
 {
@@ -39,18 +42,22 @@ internal sealed class IdempotencyRecord
     /// <summary>Returns null if the request has no idempotency key.</summary>
     public static IdempotencyRecord? Of(ApiCall call) => call.IdempotencyKey is { } key ? new(call, key) : null;
 
-    /// <summary>The operations that create the record. The first fails if it exists.</summary>
+    /// <summary>The operations that create the record. The first operation fails if the record already exists.</summary>
     public QueueOperation[] Claim(GroupId group, params ulong[] intent) =>
         [QueueOperation.Expect(_name, 0).In(group), Put(null, intent).In(group)];
 
-    /// <summary>The operations that give a record a new revision, so that earlier attempts cannot forget it.</summary>
+    /// <summary>
+    /// The operations that give a record a new revision, so that earlier attempts, which expect the old revision, cannot delete it.
+    /// </summary>
     public QueueOperation[] TakeOver(Recorded known) => [QueueOperation.Expect(_name, known.Revision), Put(null, known.Intent)];
 
-    /// <summary>The operations that forget a request without an effect.</summary>
+    /// <summary>
+    /// The operations that delete the record of a request that had no effect, if the record still has the given revision.
+    /// </summary>
     public QueueOperation[] Forget(ulong revision) => [QueueOperation.Expect(_name, revision), QueueOperation.Delete(_name)];
 
-    /// <summary>Returns null if a placement group has no record.</summary>
-    /// <exception cref="KeyReusedException">The record is that of another request.</exception>
+    /// <summary>Reads the record from a placement group (shard). Returns null if it is not there.</summary>
+    /// <exception cref="KeyReusedException">The idempotency key was used for a different request.</exception>
     public async Task<Recorded?> ReadAsync(GroupId group, bool isStale = false)
     {
         var answer = await _call.Commands.QueryAsync(QueueQuery.Get(_name).In(group) with { IsStale = isStale }, _call.Stop);
@@ -69,7 +76,9 @@ internal sealed class IdempotencyRecord
         return new(found.Revision, reply is null ? null : reply with { IsReplayed = true }, intent);
     }
 
-    /// <summary>Stores the response. The request has taken effect, so it must not fail because of that.</summary>
+    /// <summary>
+    /// Stores the response in the record. A failure to store it is not thrown, because the request has already taken effect.
+    /// </summary>
     /// <param name="group">The placement group of the record.</param>
     /// <param name="reply">The response.</param>
     /// <param name="revision">The revision that the record must have: 0 for none, or null for any.</param>

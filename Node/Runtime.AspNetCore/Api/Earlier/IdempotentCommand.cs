@@ -9,13 +9,18 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Earlier;
 
-/// <summary>The idempotency key of a command for a state machine. Its record is in the first group.</summary>
+/// <summary>
+/// Executes a state machine's command once for all requests with the same idempotency key. The key's record is in Raft group 1.
+/// </summary>
 internal static class IdempotentCommand
 {
-    /// <summary>Returns null if the cluster has level 5, and no attempt from before has left a record.</summary>
+    /// <summary>
+    /// Executes the command with the protocol of earlier releases. Returns null if the current protocol applies instead: the cluster has
+    /// reached level 5 (the version of the replicated behaviour), and no earlier attempt has left a record.
+    /// </summary>
     public static async Task<Reply?> TryExecuteAsync(ApiCall call, MachineHandle handle, int version)
     {
-        // A replica at that cluster level (the version of the replicated behaviour) has all records of earlier attempts, so a stale read is
+        // A replica that has applied the level FeatureLevel.IdempotencyKeys has all records from before that level, so a stale read is
         // enough. Any other replica catches up through a linearizable read.
         var record = IdempotencyRecord.Of(call)!;
         var known = await record.ReadAsync(GroupInfo.First, isStale: await call.Account.HasLevelAsync(FeatureLevel.IdempotencyKeys));
@@ -25,8 +30,9 @@ internal static class IdempotentCommand
     }
 
     /// <summary>
-    /// Executes a command of a state machine. The first attempt records a command place, and all attempts send the command there. So the
-    /// machine itself recognises a repeat. Invariant: a recorded place is reused only after the record has the response.
+    /// Executes a command of a state machine. The first attempt records a command place (a session and a sequence number), and every
+    /// attempt sends the command with that place, so the machine itself recognises a retry. Invariant: a place is released for reuse only
+    /// after the record has the response.
     /// </summary>
     private static async Task<Reply> ExecuteAsync(ApiCall call, IdempotencyRecord record, MachineHandle handle, int version)
     {

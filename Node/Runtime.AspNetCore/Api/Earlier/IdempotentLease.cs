@@ -8,11 +8,12 @@ using Wetware.Protocol.Queues;
 namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>
-/// Leases messages once for all attempts of a request. The first attempt records a queue and a command place, and all send their lease
-/// there. A lease without messages had no effect, so its record is deleted.
+/// Leases messages once for all attempts of a request. The first attempt records a queue and a command place (a session and a sequence
+/// number). Every attempt sends its lease command with these, so the cluster recognises a retry. A lease that finds no messages has no
+/// effect, so its record is deleted.
 /// </summary>
 /// <param name="call">The request.</param>
-/// <param name="record">Its record.</param>
+/// <param name="record">The request's idempotency record.</param>
 /// <param name="deliver">Makes the response from a reply of a queue; null if there are no messages.</param>
 internal sealed class IdempotentLease(ApiCall call, IdempotencyRecord record, Func<QueueId, QueueReply, Reply?> deliver)
 {
@@ -66,7 +67,10 @@ internal sealed class IdempotentLease(ApiCall call, IdempotencyRecord record, Fu
 
     private static CommandPlace PlaceOf(ulong[] intent) => new(intent[2], intent[3]);
 
-    /// <summary>Returns null if there is no room for a record. Consumers must go on then, because they are what frees room.</summary>
+    /// <summary>
+    /// Finds or creates the request's record. Returns null if the cluster is too full to store it. The lease then proceeds without a
+    /// record, because consuming messages is what frees space.
+    /// </summary>
     private async Task<(Recorded Known, bool IsOwn)?> TryClaimAsync(QueueId wanted)
     {
         try

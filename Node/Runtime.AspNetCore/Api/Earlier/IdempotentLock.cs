@@ -10,9 +10,10 @@ using Wetware.Protocol.Queues;
 namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>
-/// Acquires a lock once for all attempts of a request, which wait with one ticket. The record is created with the ticket, in its placement
-/// group. An attempt either stores the response, or deletes both. Each expects the record's revision, so only one of the two happens.
-/// A new attempt takes the record over, so that the end of an earlier one does not cost it its place.
+/// Acquires a lock once for all attempts of a request. The attempts share one ticket (a position in the lock's wait queue), which is
+/// created in one transaction with the idempotency record. An attempt ends by storing the response, or by deleting the record and the
+/// ticket. Both writes expect the record's revision, so only one succeeds. A new attempt changes that revision, so an earlier attempt that
+/// gives up cannot delete the ticket.
 /// </summary>
 internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, LockOptions options)
 {
@@ -47,8 +48,8 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
             }
             catch when (!call.Draining.IsCancellationRequested)
             {
-                // Withdraw the ticket (the place in the lock's queue), unless this node is stopping. Only then is the client sure to retry
-                // and to need it.
+                // Withdraw the ticket (the place in the lock's queue), unless this node is stopping. In that case the client will retry,
+                // and still needs the ticket.
                 await ((Task)TryWithdrawAsync(known)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 throw;
             }
@@ -104,7 +105,9 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
     private async Task<QueueReply> CommitAsync(QueueOperation[] operations) =>
         await call.Commands.ExecuteAsync(QueueCommand.Transact(Array.ConvertAll(operations, one => one.In(call.Group))), call.Stop);
 
-    /// <summary>Returns false if another attempt was faster.</summary>
+    /// <summary>
+    /// Whether a conditional write succeeded; false if another attempt changed the record first. Throws for any other failure.
+    /// </summary>
     private bool HasSucceeded(QueueStatus status)
     {
         if (status != QueueStatus.KeyChanged)

@@ -9,10 +9,14 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Earlier;
 
-/// <summary>Sends a transaction together with the creation of its record. A second command stores the response there.</summary>
+/// <summary>
+/// Commits a transaction atomically with the creation of its idempotency record. A second command then stores the response in that record.
+/// </summary>
 internal sealed class IdempotentTransaction(ApiCall call, IdempotencyRecord record, Func<TransactionResult, Reply> respond) : IQueueCommands
 {
-    /// <summary>How often a repeat looks for the response that the first attempt is about to store.</summary>
+    /// <summary>
+    /// The maximum number of times that a retry reads the record while it waits for the first attempt to store the response.
+    /// </summary>
     private const int LooksMax = 5;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
@@ -21,10 +25,13 @@ internal sealed class IdempotentTransaction(ApiCall call, IdempotencyRecord reco
     private QueueStatus? _status;
     private Reply? _replay;
 
-    /// <summary>Whether the response depends on more than the revision, which the record has by itself.</summary>
+    /// <summary>
+    /// Whether the response reports the outcomes of publishes or deletions, and so must be stored. Any other response can be rebuilt from
+    /// the record's own revision.
+    /// </summary>
     private bool HasOutcomes => _sent!.Operations.Any(static one => one.Kind is OperationKind.Enqueue or OperationKind.Delete);
 
-    /// <summary>Returns the response of the first attempt.</summary>
+    /// <summary>Commits the transaction and returns its response. For a retry, returns the response of the first attempt.</summary>
     /// <param name="commit">Commits through this object, and returns its response.</param>
     public async Task<Reply> RunAsync(Func<Task<Reply>> commit)
     {
@@ -73,7 +80,9 @@ internal sealed class IdempotentTransaction(ApiCall call, IdempotencyRecord reco
         }
     }
 
-    /// <summary>Returns null for a repeat.</summary>
+    /// <summary>
+    /// Sends the transaction with the operations that create the record. Returns null if an earlier attempt has already created the record.
+    /// </summary>
     private async Task<QueueReply?> SendAsync(QueueCommand command)
     {
         for (var since = Stopwatch.GetTimestamp(); ; )

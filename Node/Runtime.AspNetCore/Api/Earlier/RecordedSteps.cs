@@ -7,13 +7,17 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Earlier;
 
-/// <summary>Records a request with commits of its own, in the first group.</summary>
+/// <summary>
+/// Makes a request idempotent with a record in Raft group 1, which is written in separate commits from the request's own changes.
+/// </summary>
 internal static class RecordedSteps
 {
     /// <param name="call">The request.</param>
-    /// <param name="record">Its record.</param>
-    /// <param name="resolve">Finds its objects. They are recorded, so that a repeat spares later ones with their name.</param>
-    /// <param name="apply">Changes them. It can run more than once.</param>
+    /// <param name="record">The request's idempotency record.</param>
+    /// <param name="resolve">
+    /// Finds the ids of the objects to change. The ids are recorded, so that a retry does not touch a newer object with the same name.
+    /// </param>
+    /// <param name="apply">Changes those objects. It can run more than once.</param>
     public static async Task<Reply> RunAsync(
         ApiCall call,
         IdempotencyRecord record,
@@ -48,7 +52,10 @@ internal static class RecordedSteps
         }
     }
 
-    /// <summary>Returns the record of a request. If there is none, this attempt chooses the intent.</summary>
+    /// <summary>
+    /// Returns the record of a request, and whether this attempt created it. A new record gets its intent (the ids that all attempts must
+    /// use) from <c>choose</c>.
+    /// </summary>
     public static async Task<(Recorded Known, bool IsOwn)> ClaimAsync(
         ApiCall call,
         IdempotencyRecord record,
@@ -70,7 +77,7 @@ internal static class RecordedSteps
             }
             catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
             {
-                // Another attempt may have been faster.
+                // A concurrent attempt of this request may have just deleted the object. If so, use that attempt's record.
                 if (await record.ReadAsync(GroupInfo.First) is { } faster)
                 {
                     return (faster, false);

@@ -14,10 +14,10 @@ namespace Wetware.AspNetCore.Api.Pipeline;
 /// </summary>
 internal sealed class ApiAccount
 {
-    /// <summary>The age at which a queue is looked up again, for its options.</summary>
+    /// <summary>The age at which a cached queue is looked up again, in case its options have changed.</summary>
     private static readonly TimeSpan s_queueAgeMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a failed request waits to learn the groups of its queues.</summary>
+    /// <summary>How long a failed request waits for the directory to say which Raft groups hold its queues.</summary>
     private static readonly TimeSpan s_homesTimeout = TimeSpan.FromSeconds(0.5);
 
     private readonly NodeRun _run;
@@ -61,14 +61,16 @@ internal sealed class ApiAccount
 
     public CancellationToken Ended { get; }
 
-    /// <summary>Identifies the cluster since its last restore. Offsets and revisions are valid only with it.</summary>
+    /// <summary>
+    /// The cluster's incarnation: an id that changes with each restore. Offsets and revisions are valid only within one incarnation.
+    /// </summary>
     /// <exception cref="WetwareException">The node does not know it yet.</exception>
     public ulong Incarnation =>
         _run.Consensus.Group.Directory.History is > 0 and var id
             ? id
             : throw new WetwareException(FailureReason.Unavailable, "this node has not joined its cluster yet");
 
-    /// <summary>The placement groups of which this node knows that they have no majority.</summary>
+    /// <summary>The placement groups (shards) that this node knows to have lost their quorum.</summary>
     public IEnumerable<GroupId> LostGroups =>
         _run
             .Consensus.Health.Read()
@@ -76,7 +78,10 @@ internal sealed class ApiAccount
             .Select(static one => one.Subject.Group)
             .Distinct();
 
-    /// <summary>The queues outside the first group; none if that group does not answer at once.</summary>
+    /// <summary>
+    /// Lists the queues that live outside Raft group 1. Returns an empty list if group 1, which holds the directory, does not answer in
+    /// time.
+    /// </summary>
     public async Task<IReadOnlyList<Protocol.Queues.QueueInfo>> ListHomesAsync()
     {
         try
@@ -89,7 +94,7 @@ internal sealed class ApiAccount
         }
     }
 
-    /// <summary>Returns a queue that was found a moment ago, and may have been deleted since; null if there is none.</summary>
+    /// <summary>Returns a queue from the cache; null if it is not cached. The queue may have been deleted since it was cached.</summary>
     public PartitionedQueue? RecallQueue(string name)
     {
         lock (_lock)
@@ -109,7 +114,9 @@ internal sealed class ApiAccount
         return queue;
     }
 
-    /// <summary>The <see cref="RecentGroups"/> of a queue, or of one of its partitions.</summary>
+    /// <summary>
+    /// Returns the Raft groups that hold a queue or one of its partitions, or did so recently. See <see cref="RecentGroups"/>.
+    /// </summary>
     public Task<IEnumerable<GroupId>> RecentGroupsAsync(string queue, int? partition, CancellationToken stop)
     {
         QueueFailures.RequireName(queue);
@@ -120,12 +127,14 @@ internal sealed class ApiAccount
             name == queue || (PartitionNames.QueueOf(name) == queue && name.StartsWith(start, StringComparison.Ordinal));
     }
 
-    /// <summary>Whether this node has applied a cluster level.</summary>
+    /// <summary>Whether this node has reached at least the given cluster level (the version of the replicated behaviour).</summary>
     public async ValueTask<bool> HasLevelAsync(int level) =>
         _level >= level || (_level = await _run.Layers.Replication.First.LevelAsync()) >= level;
 
-    /// <summary>Asks a group, if this node has a reason to doubt that it reaches a quorum.</summary>
-    /// <exception cref="WetwareException">It does not.</exception>
+    /// <summary>
+    /// Checks that this node reaches a quorum of a Raft group. The check is skipped while group 1 has a leader and no alert.
+    /// </summary>
+    /// <exception cref="WetwareException">No quorum of the group answered.</exception>
     public async Task RequireQuorumAsync(GroupId group, CancellationToken stop)
     {
         if (_run.Consensus.Group is { Alert.IsRaised: false } first && first.Topology.Leader != NodeId.None)
@@ -139,7 +148,7 @@ internal sealed class ApiAccount
         }
     }
 
-    /// <summary>The free command places for the queues of a placement group.</summary>
+    /// <summary>The pool of unused command places (pairs of session and sequence number) for the queues of a placement group.</summary>
     public CommandPlaces PlacesIn(GroupId group)
     {
         lock (_lock)
@@ -157,7 +166,10 @@ internal sealed class ApiAccount
         }
     }
 
-    /// <summary>Returns a machine, if the account has a right to it. The session's own client would remember every name.</summary>
+    /// <summary>
+    /// Returns the handle of a state machine, after checking the account's right to it. Handles are kept in a bounded cache here, because
+    /// the session's own client would keep one for every name ever requested.
+    /// </summary>
     public MachineHandle Machine(string name, string action)
     {
         Rights.Require(ServiceNames.Machines, action, name);

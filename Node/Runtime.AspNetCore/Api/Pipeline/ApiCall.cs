@@ -17,7 +17,7 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
     private Dictionary<string, PartitionedQueue>? _fresh;
     private bool _hasRecalled;
 
-    // The queues that this request has asked for. Few requests have more than one.
+    // The names of the queues that this request has looked up. The first has its own field, because few requests need a set.
     private string? _queue;
     private HashSet<string>? _otherQueues;
 
@@ -33,16 +33,22 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
 
     public required ReadOnlyMemory<byte> Body { get; init; }
 
-    /// <summary>The deadline. A client that leaves does not cancel it, so that a write is recorded and a lease can be given back.</summary>
+    /// <summary>
+    /// Canceled at the request's deadline. A client's disconnect does not cancel it, so that a write can still be recorded and a lease
+    /// released.
+    /// </summary>
     public required CancellationToken Stop { get; init; }
 
     /// <summary>Canceled when the host begins to stop.</summary>
     public required CancellationToken Draining { get; init; }
 
-    /// <summary>The placement group of its keys and locks.</summary>
+    /// <summary>The placement group (shard) of the request's keys and locks; group 1 by default.</summary>
     public GroupId Group => new((ulong)(Get(Parameter.PlacementGroup) ?? 1));
 
-    /// <summary>Null if there is none. Many clients send it under its name from before the standard.</summary>
+    /// <summary>
+    /// The request's idempotency key; null if there is none. The older header <c>X-Idempotency-Key</c> is accepted too, because many
+    /// clients send it.
+    /// </summary>
     public string? IdempotencyKey => Get(Parameter.IdempotencyKey) ?? Get(s_prefixedKey);
 
     public T? Get<T>(Parameter<T> parameter) => parameter.In(context.Request);
@@ -56,7 +62,10 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
         return ApiJson.Read<T>(Body.Span);
     }
 
-    /// <summary>Identifies the request, without what can differ between attempts: the prefix of the path, the token, the order of parameters.</summary>
+    /// <summary>
+    /// Returns a hash that identifies the request. It ignores what can differ between retries: the path's prefix, the token, and the order
+    /// of parameters.
+    /// </summary>
     public byte[] Hash()
     {
         var request = context.Request;
@@ -82,11 +91,14 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
         void Add(string text) => hash.AppendData(Encoding.UTF8.GetBytes($"{text.Length}:{text}"));
     }
 
-    /// <summary>Returns a source that is canceled when waiting has become pointless. The caller must dispose it.</summary>
+    /// <summary>
+    /// Returns a source that is canceled at the deadline, when the host begins to stop, or when the client disconnects. The caller must
+    /// dispose it.
+    /// </summary>
     public CancellationTokenSource BeginWaiting() =>
         CancellationTokenSource.CreateLinkedTokenSource(Stop, Draining, context.RequestAborted);
 
-    /// <exception cref="WetwareException">The account has no right of the service.</exception>
+    /// <exception cref="WetwareException">The account has no rights at all for this service.</exception>
     public void Require(string service)
     {
         if (!account.Rights.Includes(service))
@@ -113,7 +125,7 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
         return queue;
     }
 
-    /// <summary>The groups that this request needs, and of which the node knows that they have no majority.</summary>
+    /// <summary>Finds the Raft groups that this request needs and that the node knows to have lost their quorum.</summary>
     public async Task<IEnumerable<GroupId>> FindLostGroupsAsync()
     {
         var lost = account.LostGroups.ToList();

@@ -10,7 +10,10 @@ using Wetware.Host.Startup;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
-/// <summary>Takes a request through its login, limits and deadline, and explains its failure. Safe for concurrent use.</summary>
+/// <summary>
+/// Serves an API request: authenticates it, applies the limits and the deadline, and turns a failure into an error response. Safe for
+/// concurrent use.
+/// </summary>
 internal sealed class ApiServer(HttpGate gate)
 {
     private const int NamedGroupsMax = 8;
@@ -80,7 +83,10 @@ internal sealed class ApiServer(HttpGate gate)
         }
     }
 
-    /// <summary>Each request takes a file descriptor, and the node needs most of them for its peers and files.</summary>
+    /// <summary>
+    /// Creates a quota of concurrent requests, capped at an eighth of the process's file descriptors. Each request takes a descriptor, and
+    /// the node needs most of them for its peers and files.
+    /// </summary>
     private static SharedQuota Places(ExceededLimit limit, string units) =>
         new(limit with { Value = Math.Min(limit.Value, Descriptors.Max / 8) }, units);
 
@@ -134,7 +140,7 @@ internal sealed class ApiServer(HttpGate gate)
         }
     }
 
-    /// <summary>A misspelled or misplaced option must not be ignored.</summary>
+    /// <summary>Rejects unknown query parameters, so that a misspelled or misplaced option is not silently ignored.</summary>
     private static void RefuseUnknown(ApiCall call)
     {
         var known = call.Operation.Parameters.Where(static one => !one.IsHeader).Select(static one => one.Name);

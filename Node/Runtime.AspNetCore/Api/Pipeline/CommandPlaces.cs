@@ -6,15 +6,20 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
-/// <summary>The free places of a machine for the commands that have idempotency keys. Safe for concurrent use.</summary>
+/// <summary>
+/// A pool of unused command places for requests with idempotency keys. A place is a command session and a sequence number in it. A state
+/// machine executes each such pair only once. Safe for concurrent use.
+/// </summary>
 /// <param name="open">Opens a command session with a secret.</param>
 internal sealed class CommandPlaces(Func<ulong, CancellationToken, Task<ulong>> open)
 {
-    /// <summary>Far less than the time after which the machine ends an idle session.</summary>
+    /// <summary>
+    /// How long an unused place stays valid in the pool. This is far less than the time after which the machine ends an idle session.
+    /// </summary>
     private static readonly TimeSpan s_idleMax = TimeSpan.FromMinutes(1);
     private readonly ConcurrentQueue<(CommandPlace Place, long Since)> _free = new();
 
-    /// <summary>Takes a number that no command has had.</summary>
+    /// <summary>Takes a place that no command has used. Opens a new session if the pool is empty.</summary>
     public async ValueTask<CommandPlace> TakeAsync(CancellationToken stop)
     {
         while (_free.TryDequeue(out var free))
@@ -34,7 +39,10 @@ internal sealed class CommandPlaces(Func<ulong, CancellationToken, Task<ulong>> 
         return new(session, 1);
     }
 
-    /// <summary>Frees a place whose reply nobody will ask for again.</summary>
+    /// <summary>
+    /// Returns a place to the pool, with the next sequence number for its slot in the session's window. Call this only when no retry will
+    /// ask for the old reply.
+    /// </summary>
     public void Release(CommandPlace place) =>
         _free.Enqueue((place with { Number = place.Number + QueueLimits.SessionWindow }, Stopwatch.GetTimestamp()));
 }

@@ -9,19 +9,25 @@ namespace Wetware.AspNetCore.Api.Pipeline;
 /// <summary>A server-sent event. A client that connects again sends the last id that it has seen.</summary>
 internal readonly record struct ServerEvent(string Name, object Data, string? Id = null);
 
-/// <summary>Sends server-sent events. The framework's writer has no comments, which keep a quiet stream open through proxies.</summary>
+/// <summary>
+/// Sends server-sent events. The framework's writer is not used because it cannot send comment lines, which keep proxies from closing an
+/// idle stream.
+/// </summary>
 internal static class EventStream
 {
     public const string MediaType = Requests.EventSourceRetry.MediaType;
 
-    /// <summary>The pauses between two comments.</summary>
+    /// <summary>The number of one-second waits without an event between two keep-alive comments.</summary>
     private const int QuietPauses = 15;
 
-    /// <summary>How long the response is held back for a first event, so that an early failure still has a status.</summary>
+    /// <summary>How long the response is held back for a first event, so that an early failure can still set the HTTP status.</summary>
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Sends events until they end, or the group from which they come, if any, has no quorum.</summary>
+    /// <summary>
+    /// Sends events until the sequence ends. If <c>group</c> names the Raft group that they come from, the stream also ends when that group
+    /// has no quorum.
+    /// </summary>
     public static async Task<Reply> SendAsync(ApiCall call, Func<GroupId>? group, IAsyncEnumerable<ServerEvent> events)
     {
         var response = call.Context.Response;
@@ -50,7 +56,7 @@ internal static class EventStream
         }
         finally
         {
-            // A running enumerator cannot be disposed.
+            // Cancel and await the pending MoveNextAsync, because an enumerator cannot be disposed while it runs.
             await life.CancelAsync();
             await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -4,7 +4,10 @@ using Wetware.Core;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
-/// <summary>How long a request can stay. Each kind has its own limit, so that waiting consumers cannot keep publishers out.</summary>
+/// <summary>
+/// Classifies requests by how long they can last. Each class has its own concurrency limit, so that waiting consumers cannot keep
+/// publishers out.
+/// </summary>
 internal enum OperationTime
 {
     Brief,
@@ -17,7 +20,7 @@ internal enum OperationTime
 /// <param name="Method">The HTTP method.</param>
 /// <param name="Pattern">The path.</param>
 /// <param name="Summary">What it does.</param>
-/// <param name="Serve">Answers a request. It is run again if it fails without an effect because a remembered queue is out of date.</param>
+/// <param name="Serve">Answers a request. It is run again if it fails without an effect because a cached queue is out of date.</param>
 internal sealed record Operation(string Id, string Method, string Pattern, string Summary, Func<ApiCall, Task<Reply>> Serve)
 {
     /// <summary>The parameters in its path.</summary>
@@ -33,7 +36,7 @@ internal sealed record Operation(string Id, string Method, string Pattern, strin
     /// <summary>The limit for the body.</summary>
     public ExceededLimit BodyLimit { get; init; } = ExceededLimit.Of(HttpLimits.JsonBytesMax);
 
-    /// <summary>Like <see cref="Takes"/>, for the response or the data of its events.</summary>
+    /// <summary>The type of the JSON response, or of the data of its events; <c>Stream</c> for raw bytes; null for none.</summary>
     public Type? Returns { get; init; }
 
     /// <summary>The statuses of a success.</summary>

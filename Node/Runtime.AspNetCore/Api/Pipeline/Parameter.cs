@@ -11,7 +11,7 @@ namespace Wetware.AspNetCore.Api.Pipeline;
 /// <summary>An optional query parameter or header of a request.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Help">What it means.</param>
-/// <param name="Type">The type of its value. An array can be repeated.</param>
+/// <param name="Type">The type of its value. A parameter of an array type can appear more than once.</param>
 internal record Parameter(string Name, string Help, Type Type)
 {
     public static Parameter<TimeSpan?> Wait { get; } =
@@ -61,7 +61,7 @@ internal record Parameter(string Name, string Help, Type Type)
         );
 }
 
-/// <summary>A parameter with its reader.</summary>
+/// <summary>A parameter with the function that parses its value.</summary>
 internal sealed record Parameter<T>(string Name, string Help, Func<string, T> Read)
     : Parameter(Name, Help, Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T))
 {

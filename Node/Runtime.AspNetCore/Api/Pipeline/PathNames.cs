@@ -34,7 +34,10 @@ internal static class PathNames
             : throw Values.Invalid("the path is ambiguous; write the slashes around '.' and '..' in a name as %2F");
     }
 
-    /// <summary>The web server leaves an escape that is not UTF-8 as it is, so %E9 and %25E9 would be the same value.</summary>
+    /// <summary>
+    /// Rejects a query string with percent-escapes that are not valid UTF-8. The web server leaves those undecoded, so %E9 and %25E9 would
+    /// give the same value.
+    /// </summary>
     /// <exception cref="WetwareException">The query has such an escape.</exception>
     public static void CheckQuery(HttpRequest request)
     {

@@ -21,10 +21,12 @@ internal sealed record Reply(int Status, string MediaType = "", ReadOnlyMemory<b
 
     public bool IsReplayed { get; init; }
 
-    /// <summary>How long it can answer a repeated request. One with a lease ends with that.</summary>
+    /// <summary>How long the stored response is replayed to retries. A response that contains a lease expires with that lease.</summary>
     public TimeSpan Lifetime { get; init; } = IdempotencyRules.DefaultLifetime;
 
-    /// <summary>Gives back the leases in it, if the client will not get them.</summary>
+    /// <summary>
+    /// Releases the leases in this response. It is called if the response cannot be delivered; null if there is nothing to release.
+    /// </summary>
     public Func<Task>? Undo { get; init; }
 
     public static Reply Json<T>(T value, int status = StatusCodes.Status200OK) =>
@@ -34,7 +36,9 @@ internal sealed record Reply(int Status, string MediaType = "", ReadOnlyMemory<b
 
     public static Reply Of(Problem problem) => Json(problem, problem.Status) with { MediaType = Problem.MediaType };
 
-    /// <summary>If that fails, the leases expire.</summary>
+    /// <summary>
+    /// Releases the leases of an undelivered response. A failure is ignored, because the leases then expire by themselves.
+    /// </summary>
     public async Task DiscardAsync() => await (Undo?.Invoke() ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public async Task WriteAsync(HttpResponse response, CancellationToken stop)

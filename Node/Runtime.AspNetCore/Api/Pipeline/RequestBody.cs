@@ -7,13 +7,15 @@ using Wetware.Protocol;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
-/// <summary>The body of a request in memory. It is charged to its account as it arrives, until this object is disposed.</summary>
+/// <summary>
+/// The body of a request in memory. Its bytes are charged to the account's memory quota as they arrive, until this object is disposed.
+/// </summary>
 internal sealed class RequestBody(SharedQuota memory, PeerId account) : IDisposable
 {
     private byte[] _buffer = [];
     private int _length;
 
-    /// <summary>Not pooled: a command whose caller has stopped waiting can still read it.</summary>
+    /// <summary>The body. Its buffer is not pooled, because a command can still read it after the request has stopped waiting.</summary>
     public ReadOnlyMemory<byte> Bytes => _buffer.AsMemory(0, _length);
 
     /// <exception cref="WetwareException">It is too large, or the node has no room for it.</exception>

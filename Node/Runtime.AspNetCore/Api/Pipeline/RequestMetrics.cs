@@ -5,7 +5,9 @@ using Wetware.Core;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
-/// <summary>Measures the requests under <c>/v1</c>. No attribute has text of the client, so the number of series is bounded.</summary>
+/// <summary>
+/// Measures the requests under <c>/v1</c>. No metric attribute contains text from the client, so the number of series is bounded.
+/// </summary>
 internal static class RequestMetrics
 {
     private static readonly Histogram<double> s_duration = WetwareTelemetry.Meter.CreateHistogram(

@@ -1,13 +1,22 @@
 namespace Wetware.AspNetCore.Api.Pipeline;
 
-/// <summary>What an attempt of a request stores for later ones: a status with the response, or status 0 or 1 with the intent.</summary>
+/// <summary>
+/// What an attempt of an idempotent request stores for its retries: the response, or the intent until there is a response. The encoding
+/// starts with the response's HTTP status, or with 0 or 1 for an intent.
+/// </summary>
 /// <param name="Reply">The response; null if there is none yet.</param>
-/// <param name="Intent">What the first attempt has chosen, and all attempts must use: a place, a ticket, queues.</param>
+/// <param name="Intent">
+/// The ids that the first attempt has chosen and every retry must reuse, such as a command's session and sequence number, a lock ticket, or
+/// queues.
+/// </param>
 internal sealed record RequestNote(Reply? Reply, params ulong[] Intent)
 {
     private const int BegunStatus = 1;
 
-    /// <summary>Whether the command that has stored the intent was its first step. Needs cluster level 7.</summary>
+    /// <summary>
+    /// Whether the command that stored the intent also did the first step of the work, such as deleting the first partition. Needs cluster
+    /// level 7 (the version of the replicated behaviour).
+    /// </summary>
     public bool IsBegun { get; init; }
 
     public static RequestNote Decode(ReadOnlySpan<byte> bytes)

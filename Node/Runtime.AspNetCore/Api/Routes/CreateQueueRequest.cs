@@ -54,7 +54,10 @@ internal sealed class CreateQueueRequest(ApiCall call) : AdminRequest(call)
 
     private Task<QueueInfo?> FindAsync(string name) => Call.Commands.TryDescribeAsync(name, Call.Stop);
 
-    /// <summary>The response names the group of the last partition, so that is chosen first. Null if the choice must wait for a split.</summary>
+    /// <summary>
+    /// Chooses the Raft group of the last partition in advance, because the recorded response names it. Returns null if the choice must
+    /// wait for a shard split.
+    /// </summary>
     private async Task<GroupId?> ChooseGroupAsync(string[] names, QueueOptions options)
     {
         if (options.DeadLetters.Length > 0)

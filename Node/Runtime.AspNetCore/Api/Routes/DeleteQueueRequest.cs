@@ -6,7 +6,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>Deletes the queue that has a name at the first attempt.</summary>
+/// <summary>
+/// Deletes a queue. The name is resolved on the first attempt, so a retry does not delete a newer queue with the same name.
+/// </summary>
 internal sealed class DeleteQueueRequest(ApiCall call) : AdminRequest(call)
 {
     /// <summary>The partitions that this attempt has found and not deleted; null if it has not begun the deletion.</summary>
@@ -55,7 +57,7 @@ internal sealed class DeleteQueueRequest(ApiCall call) : AdminRequest(call)
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.NotFound)
         {
-            // Another attempt has deleted it.
+            // Another attempt of this request has already deleted the queue or partition.
         }
     }
 

@@ -8,7 +8,7 @@ using Wetware.Core;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>Locks and semaphores whose holders renew them by requests.</summary>
+/// <summary>The routes for locks and semaphores. A holder keeps its lock by sending renewal requests.</summary>
 internal static class LockApi
 {
     private static readonly Parameter<TimeSpan?> s_ttl = Parameter.Duration(

@@ -4,7 +4,7 @@ using Wetware.Client;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>The partitions that a request names. Each has its own offsets.</summary>
+/// <summary>Finds the partitions of a queue that a request selects. Offsets are counted separately in each partition.</summary>
 internal static class PartitionChoice
 {
     public static Parameter<int?> Parameter { get; } =

@@ -5,7 +5,9 @@ using Wetware.AspNetCore.Api.Pipeline;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>The headers If-Match and If-None-Match (RFC 9110, section 13.1), for revisions. That of a missing key is 0.</summary>
+/// <summary>
+/// Evaluates the headers If-Match and If-None-Match (RFC 9110, section 13.1) against the revision of a key. A missing key has revision 0.
+/// </summary>
 internal sealed class Precondition(ApiCall call)
 {
     private readonly IList<EntityTagHeaderValue>? _match = Read(call, IfMatch);
@@ -16,7 +18,7 @@ internal sealed class Precondition(ApiCall call)
     public static Parameter<string> IfNoneMatch { get; } =
         Parameter.Header("If-None-Match", "An ETag that the key must not have; * if it must not exist.");
 
-    /// <summary>The only revision that meets the condition; null if there is no such one.</summary>
+    /// <summary>The revision that meets the condition, if exactly one does; otherwise null.</summary>
     public ulong? Revision =>
         (_match, _noneMatch) switch
         {
@@ -25,7 +27,7 @@ internal sealed class Precondition(ApiCall call)
             _ => null,
         };
 
-    /// <summary>Whether there is a condition that a command cannot check by itself.</summary>
+    /// <summary>Whether the key must be read first to evaluate the condition. A command can only check for one exact revision.</summary>
     public bool NeedsRead => (_match ?? _noneMatch) is not null && Revision is null;
 
     public bool Matches(ulong revision) => _match?.Any(tag => !tag.IsWeak && Names(tag, revision)) ?? true;
@@ -40,7 +42,9 @@ internal sealed class Precondition(ApiCall call)
             ? revision
             : 0;
 
-    /// <summary>A bare number counts too, because shells remove quotes.</summary>
+    /// <summary>
+    /// Parses the ETags of a header; null if it is absent. An unquoted number is accepted too, because shells remove quotes.
+    /// </summary>
     private static IList<EntityTagHeaderValue>? Read(ApiCall call, Parameter<string> header) =>
         call.Get(header) is not { } text ? null
         : EntityTagHeaderValue.TryParseStrictList([text.Length > 0 && text.All(char.IsAsciiDigit) ? $"\"{text}\"" : text], out var tags)

@@ -105,8 +105,8 @@ internal static class PublishApi
         var messages = call.Json<MessageBatch>().Messages.Select(static message => (message.Bytes, message.ToOptions()));
         var queue = await call.QueueAsync(call.Name());
 
-        // Below that cluster level (the version of the replicated behaviour), a queue can accept only a part of a batch, and only the
-        // outcomes can say which part.
+        // Below the cluster level FeatureLevel.WholeTransactions, a queue may accept just a part of a batch. Only the outcomes of the
+        // individual messages then say which part.
         var isPlain = !await call.Account.HasLevelAsync(FeatureLevel.WholeTransactions);
         return await TransactionRequest.RunAsync(
             call,

@@ -6,7 +6,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>Removes the messages that a queue has at the first attempt.</summary>
+/// <summary>
+/// Purges a queue. The end offsets are fixed on the first attempt, so a retry does not remove messages that were published since.
+/// </summary>
 internal sealed class PurgeQueueRequest(ApiCall call) : AdminRequest(call)
 {
     public static Parameter<ulong?> Before { get; } = Parameter.Offset("before", "The first offset that stays, to trim a log.");
@@ -22,7 +24,10 @@ internal sealed class PurgeQueueRequest(ApiCall call) : AdminRequest(call)
         return await once.ExecuteAsync(QueueCommand.Purge(Unpack(ends[0]), ends[1]), note.Encode(), Call.Stop);
     }
 
-    /// <summary>Release 0.5 records a response in place of the intent, if one command is enough.</summary>
+    /// <summary>
+    /// Puts the number of purged messages into a recorded response. This serves records of release 0.5, which stores a response instead of
+    /// the end offsets if one command can do the whole purge.
+    /// </summary>
     protected override Reply Complete(Reply planned, QueueReply done) => done.Purged > 0 ? Reply.Json(new Removal(done.Purged)) : planned;
 
     protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
@@ -39,7 +44,7 @@ internal sealed class PurgeQueueRequest(ApiCall call) : AdminRequest(call)
         return Reply.Json(new Removal(removed));
     }
 
-    /// <summary>Each partition, followed by its end.</summary>
+    /// <summary>Returns a flat list of pairs: the packed id of a partition, and the offset before which it is purged.</summary>
     private async Task<ulong[]> FindEndsAsync()
     {
         var (before, ends) = (Call.Get(Before), new List<ulong>());

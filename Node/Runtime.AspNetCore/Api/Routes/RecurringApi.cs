@@ -78,7 +78,10 @@ internal static class RecurringApi
     private static Task<Reply> ChangeAsync(ApiCall call, Func<Task<RecurringStatus>> change) =>
         new Change(call, async () => Reply.Json(RecurringSummary.Of(await change()))).RunAsync();
 
-    /// <summary>A request that only sets a state. Its idempotency key records the response afterwards.</summary>
+    /// <summary>
+    /// A request that only sets a state, so running it twice is harmless. Its response is recorded under the idempotency key after the
+    /// change.
+    /// </summary>
     private sealed class Change(ApiCall call, Func<Task<Reply>> apply) : AdminRequest(call)
     {
         protected override Task<QueueReply?> DecideAsync(IdempotentRequest once) => Task.FromResult<QueueReply?>(null);

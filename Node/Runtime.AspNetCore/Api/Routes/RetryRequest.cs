@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>Delivers one dead letter of a queue again, or all.</summary>
+/// <summary>Redelivers one dead letter of a queue, or all of them.</summary>
 internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
 {
     /// <summary>What <see cref="DecideAsync"/> has done in each partition.</summary>
@@ -61,7 +61,10 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
         return Reply.Json(sum);
     }
 
-    /// <summary>Partitions share their dead-letter queue, so each counts the same messages without a source.</summary>
+    /// <summary>
+    /// Adds a partition's result to the total. For messages without a recorded source queue, it takes the maximum instead of the sum: the
+    /// partitions share one dead-letter queue, so each counts the same messages.
+    /// </summary>
     private static RetrySummary Add(RetrySummary sum, RetryResult done) =>
         new(sum.Retried + done.Retried, sum.Leased + done.Leased, Math.Max(sum.WithoutSource, done.WithoutSource));
 

@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>Changes the settings that its body names.</summary>
+/// <summary>Changes those settings of a queue that appear in the request's body.</summary>
 internal sealed class UpdateQueueRequest(ApiCall call) : AdminRequest(call)
 {
     protected override async Task<QueueReply?> DecideAsync(IdempotentRequest once)

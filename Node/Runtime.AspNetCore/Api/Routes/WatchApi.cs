@@ -74,9 +74,11 @@ internal static class WatchApi
     }
 
     /// <summary>The id of an event.</summary>
-    /// <param name="Incarnation">The cluster. After a restore, a watch starts again.</param>
-    /// <param name="Revision">The revision from which to continue; 0 during a listing, which starts again.</param>
-    /// <param name="Seen">The changes of that revision that the client has. A connection can break within a transaction.</param>
+    /// <param name="Incarnation">The cluster's id, which a restore changes. A watch with another id starts from the beginning.</param>
+    /// <param name="Revision">
+    /// The revision from which to continue; 0 during the initial listing, which is repeated after a reconnect.
+    /// </param>
+    /// <param name="Seen">How many changes of that revision the client has received. A connection can break within a transaction.</param>
     private readonly record struct Position(ulong Incarnation, ulong Revision, uint Seen)
     {
         public static Position? Parse(string text) =>

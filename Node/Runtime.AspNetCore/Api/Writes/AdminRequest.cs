@@ -9,20 +9,27 @@ using Wetware.Protocol.Queues;
 namespace Wetware.AspNetCore.Api.Writes;
 
 /// <summary>
-/// A request that manages a queue. One of its commands takes the idempotency key: the first if a repeat could destroy later data, or else
-/// the last. An empty transaction takes it only if no command can, as for a request that changes nothing.
+/// A request that manages a queue, possibly with several commands. One command carries the idempotency key, and so records the request: the
+/// first command if a retry could destroy newer data, otherwise the last. If no command can carry the key, as when the request changes
+/// nothing, an empty transaction does.
 /// </summary>
 internal abstract class AdminRequest(ApiCall call)
 {
     protected ApiCall Call => call;
 
-    /// <summary>Finds the objects that it removes, so that a repeat spares later ones with their name. Null if it only sets a state.</summary>
+    /// <summary>
+    /// Finds the request's intent: the ids of the objects to remove. They are recorded, so that a retry does not remove newer objects with
+    /// the same name. Null if the request only sets a state.
+    /// </summary>
     protected virtual Func<Task<ulong[]>>? Resolve => null;
 
-    /// <summary>The partition to which it is limited; null for all.</summary>
+    /// <summary>The partition to which the request is limited; null for all partitions.</summary>
     protected virtual int? Partition => null;
 
-    /// <summary>The reply to the command with which some attempt has begun the intent; null if none has.</summary>
+    /// <summary>
+    /// The reply to the command that both recorded the request and did its first step, in this or an earlier attempt; null if there was no
+    /// such command.
+    /// </summary>
     protected QueueReply? Begun { get; private set; }
 
     public async Task<Reply> RunAsync()
@@ -51,16 +58,19 @@ internal abstract class AdminRequest(ApiCall call)
         }
     }
 
-    /// <summary>Carries it out up to the command that takes the key. Without a record from that, <see cref="ApplyAsync"/> does the rest.</summary>
+    /// <summary>
+    /// Executes the request up to and including the command that carries the idempotency key. If that command records no response,
+    /// <see cref="ApplyAsync"/> does the rest.
+    /// </summary>
     /// <returns>The result of <see cref="IdempotentRequest.ExecuteAsync"/>; null if there is no such command.</returns>
     protected abstract Task<QueueReply?> DecideAsync(IdempotentRequest once);
 
-    /// <summary>Completes a recorded response with the reply to its command.</summary>
+    /// <summary>Completes the response that was recorded before its command ran, with results from the command's reply.</summary>
     protected virtual Reply Complete(Reply planned, QueueReply done) => planned;
 
-    /// <summary>Carries it out with any number of commands. It can run more than once.</summary>
+    /// <summary>Executes the request with any number of commands. It can run more than once.</summary>
     /// <param name="intent">The result of <see cref="Resolve"/>.</param>
-    /// <param name="once">Its idempotency key; null if its commands take none.</param>
+    /// <param name="once">The request's idempotency key; null if its commands carry none.</param>
     protected abstract Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once);
 
     protected static ulong Pack(GroupId group, QueueId queue) => (group.Value << 32) | queue.Value;
@@ -81,13 +91,12 @@ internal abstract class AdminRequest(ApiCall call)
         return reply with { IsReplayed = record.IsReplayed };
     }
 
-    /// <summary>Returns the record of whichever attempt is first.</summary>
+    /// <summary>Starts the request and records it. If a concurrent attempt has recorded it first, returns that attempt's record.</summary>
     private async Task<QueueReply> BeginAsync(IdempotentRequest once)
     {
         try
         {
-            // Below that cluster level (the version of the replicated behaviour), a repeat can reach a node that looks for the idempotency
-            // record only in group 1.
+            // Below the cluster level that is checked here, a retry can reach a node that looks for the idempotency record only in group 1.
             if (
                 await call.Account.HasLevelAsync(FeatureLevel.IdempotencyInAllGroups)
                 && await DecideAsync(once) is { Note.IsEmpty: false } done
@@ -124,7 +133,7 @@ internal abstract class AdminRequest(ApiCall call)
         return RequestNote.Decode(record.Note.Span).Reply!;
     }
 
-    /// <summary>The request has its result, so it does not fail because that cannot be stored.</summary>
+    /// <summary>Records the response for retries. A failure to store it is ignored, because the request already has its result.</summary>
     private async Task<QueueReply> RememberAsync(IdempotentRequest once, Reply reply)
     {
         var note = new RequestNote(reply).Encode();

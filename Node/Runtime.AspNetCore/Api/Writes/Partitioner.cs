@@ -2,7 +2,10 @@ using Wetware.Client;
 
 namespace Wetware.AspNetCore.Api.Writes;
 
-/// <summary>Keeps the messages of a request in one partition, unless they name theirs. A repeat must reach the one with its record.</summary>
+/// <summary>
+/// Sends all messages of a request to one partition, except those whose key or message group selects another. The idempotency key
+/// determines that partition, so a retry reaches the partition that has the first attempt's record.
+/// </summary>
 internal sealed class Partitioner(string? idempotencyKey)
 {
     private (PartitionedQueue Queue, MessageQueue Partition) _last;

@@ -8,13 +8,13 @@ using Wetware.Protocol.Queues;
 namespace Wetware.AspNetCore.Api.Writes;
 
 /// <summary>
-/// A lease as text, so that nodes store nothing for it. It is no secret: the policy decides who can use it. Its checksum keeps a damaged
-/// one from acking another message.
+/// A lease encoded as text for the HTTP client, so that nodes need no state for it. A receipt is no secret: the access policy decides who
+/// can use it. Its checksum keeps a corrupted receipt from acking another message.
 /// </summary>
 internal readonly record struct Receipt(QueueId Queue, LeaseToken Token)
 {
-    // The cluster's incarnation (an id that a restore changes), the offset, and 32 bits each for the lease, the queue and the group. The
-    // checksum follows.
+    // The size of the fields: the cluster's incarnation (an id that a restore changes), the offset, and 32 bits each for the lease, the
+    // queue and the group. The checksum follows.
     private const int FieldBytes = 28;
     private const int Bytes = FieldBytes + sizeof(uint);
 

@@ -13,7 +13,9 @@ namespace Wetware.AspNetCore.Api.Writes;
 /// <summary>A request that leases one batch of messages, from any partition of a queue.</summary>
 internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int max, uint visibility, TimeSpan wait)
 {
-    /// <summary>The least time that the partitions of a queue get to say that they have a message.</summary>
+    /// <summary>
+    /// The minimum time to wait for any partition of a partitioned queue to report a ready message, even if the request asks for less.
+    /// </summary>
     private static readonly TimeSpan s_searchMin = TimeSpan.FromMilliseconds(250);
 
     private static Reply Nothing => Reply.Json(new Deliveries([]));
@@ -45,7 +47,10 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
             ?? Nothing;
     }
 
-    /// <summary>If a worker dies with a batch, nobody knows which message has killed it. So each is then delivered alone.</summary>
+    /// <summary>
+    /// Creates the lease command, marked as a batch. If a worker dies while it holds a batch, the message that caused the crash is unknown,
+    /// so each message is then redelivered alone.
+    /// </summary>
     private QueueCommand CommandFor(QueueId queue) => QueueCommand.Lease(queue, max, visibility) with { Sharing = LeaseSharing.Batch };
 
     private async Task<Reply?> PollAsync(Func<MessageQueue, Task<Reply?>> lease)
@@ -84,7 +89,10 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
         );
     }
 
-    /// <summary>A group that does not answer must not stop the others. If it has leased messages, their leases expire.</summary>
+    /// <summary>
+    /// Looks for an earlier attempt's response in the Raft groups of all partitions; null if there is none. A group that does not answer in
+    /// time is skipped. Any messages that it has leased to the earlier attempt return when their leases expire.
+    /// </summary>
     private async Task<Reply?> RecallAsync(Idempotency? request)
     {
         if (request is null)
@@ -110,7 +118,10 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
         }
     }
 
-    /// <summary>A record has no payloads, so they are read. The leases belong to the next attempt too, so none gives them back.</summary>
+    /// <summary>
+    /// Builds the response to a lease with an idempotency key. A replayed reply has no payloads, so they are fetched. The leases are not
+    /// released if the response is lost, because a retry gets the same leases.
+    /// </summary>
     private async Task<Reply?> CompleteAsync(MessageQueue asked, QueueReply leased)
     {
         var queue = leased.IsReplayed ? QueueIdCodec.Decode(leased.Note.Span) : asked.Id;

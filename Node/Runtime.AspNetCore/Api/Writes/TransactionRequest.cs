@@ -61,7 +61,7 @@ internal sealed class TransactionRequest(ApiCall call, Func<QueueTransaction, Va
         }
     }
 
-    /// <summary>Whether a failure is what a repeat gets too.</summary>
+    /// <summary>Whether a failure is the request's final result, which a retry with the same idempotency key gets too.</summary>
     private static bool IsResult(QueueReply? reply, WetwareException failure) =>
         reply?.Status switch
         {
