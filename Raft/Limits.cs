@@ -19,20 +19,20 @@ public static class Limits
     public const ulong NumberMax = 1UL << 62;
 
     /// <summary>
-    /// The default for the bytes of entries in one message: large enough to use the connection fully, and small enough not to delay
+    /// The default limit on the bytes of entries in one message: large enough to use the connection fully, and small enough not to delay
     /// heartbeats.
     /// </summary>
     public const ulong MessageBytesDefault = 1 << 20;
 
     /// <summary>
-    /// The default for the appends in flight to one follower: enough for a connection with high latency. Further ones wait.
+    /// The default limit on the number of appends in flight to one follower: enough for a connection with high latency. Further ones wait.
     /// </summary>
     public const int InflightMessagesDefault = 256;
 
-    /// <summary>The default for the bytes of appends in flight to one follower; at least one message.</summary>
+    /// <summary>The default limit on the bytes of appends in flight to one follower; at least one message.</summary>
     public const ulong InflightBytesDefault = 16 * MessageBytesDefault;
 
-    /// <summary>The default for the payload bytes of a leader's uncommitted entries. Above it, proposals are dropped.</summary>
+    /// <summary>The default limit on the payload bytes of a leader's uncommitted entries. Above it, proposals are dropped.</summary>
     public const ulong UncommittedBytesDefault = 64 * MessageBytesDefault;
 
     /// <summary>
@@ -42,7 +42,8 @@ public static class Limits
     public const ulong TermsSkippedMax = 1_000_000;
 
     /// <summary>
-    /// Reads that wait at one leader for a quorum's confirmation. Further ones are dropped, and their requesters ask again.
+    /// The maximum number of reads that wait at one leader for a quorum's confirmation. Further ones are dropped, and their requesters ask
+    /// again.
     /// </summary>
     public const int PendingReadsMax = 1 << 16;
 }

@@ -116,7 +116,7 @@ public sealed class MemoryStorage : IRaftStorage
         return true;
     }
 
-    /// <summary>Sets the snapshot for followers to one of the applied state. The log does not change.</summary>
+    /// <summary>Sets the snapshot that is sent to followers. It must be a snapshot of applied state. The log does not change.</summary>
     public void Offer(Snapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);

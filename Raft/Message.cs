@@ -18,7 +18,7 @@ public struct Message
 
     /// <summary>
     /// A code of the host for a storage fault; zero if there is none. In an answer to a heartbeat, it is the follower's fault. In a
-    /// heartbeat, it is that of the leader or its majority. The core neither sets nor reads it.
+    /// heartbeat, it is a fault of the leader, or of the majority that the leader needs. The core neither sets nor reads it.
     /// </summary>
     public byte Trouble { get; set; }
 

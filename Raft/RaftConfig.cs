@@ -65,7 +65,7 @@ public sealed record RaftConfig
     /// <summary>The maximum number of unanswered appends to one follower. Further ones wait.</summary>
     public int InflightMessagesMax { get; init; } = Limits.InflightMessagesDefault;
 
-    /// <summary>Payload bytes in flight to one follower; at least <see cref="MessageBytesMax"/>. 0 means no limit.</summary>
+    /// <summary>The maximum payload bytes in flight to one follower; at least <see cref="MessageBytesMax"/>. 0 means no limit.</summary>
     public ulong InflightBytesMax { get; init; } = Limits.InflightBytesDefault;
 
     /// <summary>

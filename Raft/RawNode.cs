@@ -30,7 +30,7 @@ public sealed class RawNode
     /// <summary>This member.</summary>
     public NodeId Id => Core.Id;
 
-    /// <summary>The state that this member must not lose. The persisted one may be older.</summary>
+    /// <summary>The current term, vote and commit index, which must survive a restart. The persisted copy may be older.</summary>
     public HardState HardState => Core.HardState;
 
     /// <summary>Leader and role.</summary>
@@ -56,7 +56,8 @@ public sealed class RawNode
     public NodeId Transferee => Core.Transferee;
 
     /// <summary>
-    /// Whether a configuration change is or may be in progress. A leader replaces a further one by an entry without effect.
+    /// Whether a configuration change is or may be in progress. Meanwhile, a leader replaces any further proposed change by an entry
+    /// without effect.
     /// </summary>
     public bool IsChangingMembers => Core.Tracker.Config.IsJoint || Core.PendingConfIndex > Core.Apply.Applied;
 
@@ -70,8 +71,8 @@ public sealed class RawNode
     public LogIndex RepairsUpTo => Core.RepairsUpTo;
 
     /// <summary>
-    /// Whether a member needs a newer snapshot than the storage has, because the member was added after it. The host must create one of the
-    /// current state. The next heartbeat answer of that member tries again.
+    /// Whether a member needs a newer snapshot than the storage has, because the member was added after that snapshot. The host must then
+    /// create a snapshot of the current state. The leader tries to send it when that member next answers a heartbeat.
     /// </summary>
     public bool NeedsNewerSnapshot => Core.NeedsNewerSnapshot;
 
@@ -236,7 +237,9 @@ public sealed class RawNode
     /// messages in between.
     /// </summary>
     /// <param name="ready">The last Ready.</param>
-    /// <param name="count">The number of applied entries. After 0, set <see cref="HoldsApply"/> until the first one can be applied.</param>
+    /// <param name="count">
+    /// The number of applied entries. If it is 0, set <see cref="HoldsApply"/> until the first entry can be applied.
+    /// </param>
     public void ReportApplied(Ready ready, int count)
     {
         ArgumentNullException.ThrowIfNull(ready);
@@ -297,7 +300,9 @@ public sealed class RawNode
     /// </summary>
     public void ReadIndex(ulong context) => Steps.Step(Core, new() { Type = MessageType.MsgReadIndex, Context = context });
 
-    /// <summary>Returns the work to do now, in an object whose previous content is no longer needed.</summary>
+    /// <summary>
+    /// Fills the given object with the work to do now. Its previous content is overwritten, so it must no longer be in use.
+    /// </summary>
     public void Ready(Ready ready)
     {
         ArgumentNullException.ThrowIfNull(ready);

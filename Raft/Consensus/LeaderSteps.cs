@@ -17,7 +17,7 @@ internal static class LeaderSteps
                 return StepResult.Ok;
         }
 
-        // All other messages are about a member. Messages from other nodes are ignored.
+        // All remaining message types concern the member that sent them. Ignore them if the sender is not a member.
         if (core.Tracker.Find(message.From) is not { } member)
         {
             return StepResult.Ok;
@@ -192,7 +192,7 @@ internal static class LeaderSteps
 
         while (Replication.MaybeSendAppend(core, member, sendIfEmpty: false))
         {
-            // One acknowledgement can free room for several messages.
+            // Keep sending, because one acknowledgement can free room for several appends in the in-flight window.
         }
 
         if (core.Transferee == member.Id && member.Match == core.Log.LastIndex)
@@ -207,7 +207,7 @@ internal static class LeaderSteps
         member.FlowPaused = false;
         if (member.Match < core.Log.LastIndex || member.State == ProgressState.Probe)
         {
-            // The follower may have all entries, and only its acknowledgement is lost.
+            // Send an append even if it is empty: the follower may have all entries, with only its acknowledgement lost.
             Replication.MaybeSendAppend(core, member, sendIfEmpty: true, needsAnswer: true);
         }
 

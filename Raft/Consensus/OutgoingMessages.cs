@@ -25,7 +25,9 @@ internal sealed class OutgoingMessages
     /// <summary>Adds a message that can only be sent once the state that it confirms is durable.</summary>
     public ref Message AddAfterAppend() => ref _afterAppend.Add();
 
-    /// <summary>Returns the entries that were last read for a follower, if another one needs the same range of the unchanged log.</summary>
+    /// <summary>
+    /// Returns the entries that were last read for a follower, if another follower needs the same range of the unchanged log.
+    /// </summary>
     public bool TryShare(in SharedEntries wanted, out SharedEntries found)
     {
         found = _shared;

@@ -59,7 +59,7 @@ internal sealed class ReadIndexes
     /// <summary>Adds a read that arrived before anything in this term was committed.</summary>
     public void Postpone(NodeId from, ulong context) => _postponed.Enqueue((from, context));
 
-    /// <summary>The next postponed read.</summary>
+    /// <summary>Removes and returns the oldest postponed read; false if there is none.</summary>
     public bool TryResume(out NodeId from, out ulong context)
     {
         var found = _postponed.TryDequeue(out var read);

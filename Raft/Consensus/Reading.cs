@@ -22,7 +22,8 @@ internal static class Reading
             return;
         }
 
-        // The only voter needs no confirmation. The id is compared because a removed leader may still be in office.
+        // A leader that is the only voter needs no confirmation. The id is compared because a removed leader may still lead while the only
+        // voter is another node.
         if ((core.Tracker.IsSingleton && core.Tracker.Config.Voters[0] == core.Id) || HasLease(core) || IsConfirmedBy(core, from, askedIn))
         {
             Answer(core, from, context, core.Log.Committed);

@@ -6,7 +6,10 @@ namespace Wetware.Raft.Quorums;
 /// </summary>
 internal static class QuorumMath
 {
-    /// <summary>The highest value that more than half have reached. Members without an answer count as 0. Reorders its argument.</summary>
+    /// <summary>
+    /// Returns the highest value that a majority of the voters have reached: 7 for the values 5, 7 and 9. A voter that has not answered
+    /// counts as 0. Reorders its argument.
+    /// </summary>
     public static ulong Reached(Span<ulong> values)
     {
         if (values.Length == 0)

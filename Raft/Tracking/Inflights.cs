@@ -7,7 +7,7 @@ namespace Wetware.Raft.Tracking;
 /// slow member. A ring that grows only as needed.
 /// </summary>
 /// <param name="countMax">The maximum number of messages in flight.</param>
-/// <param name="bytesMax">Payload bytes in flight. No message is sent once they are reached.</param>
+/// <param name="bytesMax">The limit on payload bytes in flight. Once it is reached, no further message is sent.</param>
 internal sealed class Inflights(int countMax, ulong bytesMax)
 {
     private (LogIndex Last, ulong Bytes)[] _ring = [];
