@@ -8,7 +8,7 @@ internal static class CompilerLimits
     /// </summary>
     public const int FileBytesMax = 32 << 20;
 
-    /// <summary>Bytes of the input of a conversion, which is held in memory.</summary>
+    /// <summary>The maximum size in bytes of the input of a conversion, which is held in memory.</summary>
     public const int InputBytesMax = 1 << 30;
 
     /// <summary>The maximum nesting depth of blocks and expressions. The compiler recurses into them, so this protects its stack.</summary>

@@ -8,6 +8,6 @@ public sealed class CapnpClientOptions : CapnpOptions
     /// <summary>How long connecting may take. Then the calls that wait for it fail as disconnected.</summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Opens a connection. Replace it for client certificates, private authorities or headers of a WebSocket.</summary>
+    /// <summary>Opens a connection. Replace it to use client certificates, a private certificate authority or WebSocket headers.</summary>
     public Func<Uri, CancellationToken, Task<FrameTransport>> Connect { get; set; } = RpcAddress.ConnectAsync;
 }

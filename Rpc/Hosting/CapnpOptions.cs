@@ -8,7 +8,7 @@ public abstract class CapnpOptions
     /// <summary>The options of each connection. By default, a peer may be silent for 30 seconds while calls wait for it.</summary>
     public RpcOptions Connection { get; set; } = RpcOptions.Default with { SilenceMax = TimeSpan.FromSeconds(30) };
 
-    /// <summary>Code around each call to the server's objects. The first one is the outermost.</summary>
+    /// <summary>The interceptors that wrap each call to the server's objects. The first is the outermost.</summary>
     public IList<CallInterceptor> Interceptors { get; } = [];
 
     /// <summary>Wraps a reference in the interceptors. Takes ownership of the reference, and the caller owns the result.</summary>

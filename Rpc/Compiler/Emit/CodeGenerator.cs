@@ -28,7 +28,7 @@ internal static class CodeGenerator
         return files;
     }
 
-    // A path must not leave the output folder.
+    // Returns the path of the generated file. Rejects a schema path with "..", which could leave the output folder.
     private static string OutputPath(string path)
     {
         var relative = path.TrimStart('/');

@@ -101,7 +101,7 @@ internal sealed class CodeWriter
         }
     }
 
-    // A schema's text may contain characters that XML cannot represent.
+    // Escapes a schema's text for a doc comment. Characters that XML cannot represent become '?'.
     private static string Escape(string text)
     {
         var clean = text.Replace("\r", "", StringComparison.Ordinal).ToCharArray();

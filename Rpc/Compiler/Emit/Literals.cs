@@ -24,7 +24,7 @@ internal static class Literals
             _ => throw new InvalidOperationException($"{value.Kind} is not a scalar"),
         };
 
-    /// <summary>A scalar with all its bits. A NaN literal would lose some of them.</summary>
+    /// <summary>Formats a scalar so that all its bits are preserved. A plain NaN literal would lose the NaN's sign and payload.</summary>
     public static string ExactScalar(SchemaValue value) =>
         value.Kind switch
         {

@@ -46,7 +46,7 @@ internal static class Runtime
         return $"_raw.Set{Accessor(field.Type.Kind)}({field.Offset}, {value}{fallback})";
     }
 
-    /// <summary>The expression that follows a pointer field. A builder gets it for changes in place.</summary>
+    /// <summary>The expression that reads the target of a pointer field. For a builder, the target can be modified in place.</summary>
     public static string GetPointer(SchemaField field, string type, View view)
     {
         var pointer = $"_raw.GetPointer({field.Offset}{(field.HasPointerDefault ? ", " + DefaultName(field) : "")})";

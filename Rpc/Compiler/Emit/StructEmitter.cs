@@ -45,11 +45,12 @@ internal sealed class StructEmitter(CodeWriter code, SymbolTable symbols, Symbol
         code.Close();
     }
 
-    // The comment on a group belongs to its field.
+    // Returns the schema's comment on this struct or group. A group's comment is stored on the field that declares the group.
     private string? DocOf() =>
         (_node.IsGroup ? symbol.Parent?.Node.Fields.FirstOrDefault(field => field.GroupId == _node.Id)?.Doc : null) ?? _node.Doc;
 
-    // The defaults of pointers are outside the reader and the builder, so that they are created once even if those are generic.
+    // Emits the default values of pointer fields outside the reader and builder types, so that each is created once even if those types are
+    // generic.
     private void EmitDefaults()
     {
         foreach (var field in _node.Fields)

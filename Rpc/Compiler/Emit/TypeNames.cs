@@ -148,8 +148,8 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
             _ => Runtime.Type("Pointer", wanted),
         };
 
-    // A reader does not know the builder types of its struct's type parameters, and a builder does not know the reader types. There, the
-    // type is AnyPointer.
+    // A reader does not know the builder types of its struct's type parameters, and a builder does not know the reader types. An unknown
+    // type is emitted as AnyPointer.
     private string? Parameter(SchemaType type, View wanted) =>
         Parameters(self, view)
             .FirstOrDefault(one => (one.Source.ScopeId, one.Source.Index, one.Side) == (type.ParameterScope, type.ParameterIndex, wanted))

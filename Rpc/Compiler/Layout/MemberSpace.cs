@@ -74,7 +74,7 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
     // The size (as log2 of its bits) of the used prefix after it has grown for a field.
     private int PrefixWith(int slot, int size) => _used.TryGetValue(slot, out var used) ? Math.Max(used.Size, size) + 1 : size;
 
-    // The size of the free part of a slot that a field would go into.
+    // The size (as log2 of its bits) of the free part of a slot that a field would go into; null if the field does not fit.
     private int? Fit(int slot, int size)
     {
         var hasRoom = PrefixWith(slot, size) <= union.Slots[slot].Size;

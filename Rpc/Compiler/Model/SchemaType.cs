@@ -16,8 +16,8 @@ internal sealed record SchemaType(TypeKind Kind)
     }
 
     /// <summary>
-    /// The number of types and scopes that a request needs to encode this type. In memory they are shared, so the number can be far too
-    /// large to enumerate.
+    /// The number of types and scopes that a request needs to encode this type. Repeated parts are shared in memory, so even a small object
+    /// can have far too many parts to enumerate.
     /// </summary>
     public long Size => 1 + _element.Size + Brand.Size;
 
@@ -50,7 +50,7 @@ internal sealed record SchemaType(TypeKind Kind)
     public (Int128 Min, Int128 Max) Range =>
         Kind <= TypeKind.Int64 ? (-(Int128.One << (Bits - 1)), (Int128.One << (Bits - 1)) - 1) : (0, (Int128.One << Bits) - 1);
 
-    /// <summary>The width in the data section.</summary>
+    /// <summary>The number of bits that a value of this type takes in the data section.</summary>
     public int Bits =>
         Kind switch
         {
@@ -83,7 +83,7 @@ internal sealed record SchemaType(TypeKind Kind)
         }
     }
 
-    /// <summary>The type parameter with a name; null if there is none. The scope of a method's parameters is zero.</summary>
+    /// <summary>Finds a type parameter by its name; null if there is none. Pass scope 0 for the type parameters of a method.</summary>
     public static SchemaType? Parameter(ulong scope, IReadOnlyList<string> names, string name) =>
         names.ToList().IndexOf(name) is >= 0 and var index
             ? new(TypeKind.AnyPointer)

@@ -9,7 +9,7 @@ namespace Wetware.Compiler.Request;
 /// </summary>
 internal static class TypeReader
 {
-    // A constant in C# source becomes unusable long before this size.
+    // The maximum size of a copied value, in 8-byte words. A constant in C# source becomes unusable long before this size.
     private const long CopyWordsMax = 1024 * 1024;
 
     public static SchemaType Read(Capnp.Schema.Type.Reader type)

@@ -157,7 +157,7 @@ internal sealed class Evaluator
         });
     }
 
-    // A single value in the place of a struct or a group is the value of its first field.
+    // Lists the fields that a struct or group value sets. If a single value is given instead of a tuple, it sets the first field.
     private IEnumerable<(Shape Field, SchemaValue Value)> Assignments(
         Scope scope,
         Expression value,

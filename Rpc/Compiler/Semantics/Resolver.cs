@@ -38,7 +38,7 @@ internal sealed class Resolver
 
     public SchemaType TargetOf(Scope alias) => _aliases.Of(alias);
 
-    /// <summary>Resolves a type. The locals are the type parameters of a method.</summary>
+    /// <summary>Resolves the name of a type. <c>locals</c> looks up the type parameters of the enclosing method.</summary>
     public SchemaType TypeOf(Scope scope, Expression name, Func<string, SchemaType?>? locals = null)
     {
         var type = Resolve(scope, name, locals);

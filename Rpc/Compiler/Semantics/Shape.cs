@@ -25,7 +25,7 @@ internal sealed class Shape(Declaration syntax, Shape? parent, ISpace space)
 
     public UnionSpace? Union { get; set; }
 
-    /// <summary>Null for a struct or a group.</summary>
+    /// <summary>The type of a field; null for a struct or a group.</summary>
     public SchemaType? Type { get; set; }
 
     public int Offset { get; set; }

@@ -40,7 +40,7 @@ internal sealed class Declaration(DeclarationKind kind, int start)
 
     public bool IsType => Kind is DeclarationKind.Struct or DeclarationKind.Enum or DeclarationKind.Interface;
 
-    /// <summary>The imports that generated code depends on. Those in values are not among them.</summary>
+    /// <summary>The imports that the generated code depends on. Imports that appear only in values are left out.</summary>
     public IEnumerable<Expression> Imports =>
         Superclasses
             .Concat(Annotations.Select(use => use.Head))

@@ -73,7 +73,7 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
 
     private void ReadBinary(string from, ReadOnlyMemory<byte> input)
     {
-        // A message is traversed up to twice, and may be larger than one from the network.
+        // Raise the traversal limit: a message is traversed up to twice here, and may be larger than the limit for network messages.
         var words = Math.Max(Limits.TraversalWordsMax, Math.Max(input.Length / 2, bytesMax / 8));
         using var message = new MessageReader(new() { TraversalWordsMax = words });
         while (!input.IsEmpty)
@@ -126,7 +126,8 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         }
     }
 
-    // The <c>capnp</c> tool prints the bytes of a text as they are, also where they are not UTF-8.
+    // Decodes UTF-8, and turns each invalid byte into a \x escape. The capnp tool prints a text's bytes unchanged, even if they are not
+    // UTF-8.
     private static string DecodeKeepingBytes(ReadOnlySpan<byte> bytes)
     {
         if (Utf8.IsValid(bytes))
@@ -185,7 +186,8 @@ internal sealed class MessageConverter(StructSchema? type, string to, bool oneLi
         }
     }
 
-    // Many pointers can share one object, so a copy can be much larger than its source.
+    // Measures the words that a copy of the struct needs, and checks the output limit. Many pointers can share one object, so a copy can be
+    // much larger than its source.
     private int WordsOf(StructReader root)
     {
         var words = WireMeasure.Words(root) + 1;

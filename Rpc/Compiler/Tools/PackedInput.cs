@@ -17,7 +17,7 @@ internal sealed class PackedInput(ReadOnlyMemory<byte> packed, long bytesMax)
 
     public bool HasMore => !_rest.IsEmpty || _unpacker.IsInsideRun;
 
-    /// <summary>The next message with its table, valid until the next call.</summary>
+    /// <summary>The next unpacked message with its segment table, valid until the next call.</summary>
     public ReadOnlyMemory<byte> NextFrame()
     {
         _words.Clear();
@@ -31,7 +31,7 @@ internal sealed class PackedInput(ReadOnlyMemory<byte> packed, long bytesMax)
         return _words.Written;
     }
 
-    /// <summary>All the rest, as one segment.</summary>
+    /// <summary>Unpacks all remaining input as one segment.</summary>
     public ReadOnlyMemory<byte> Segment()
     {
         while (HasMore)

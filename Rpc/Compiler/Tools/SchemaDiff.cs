@@ -144,7 +144,7 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
 
         if (was.Element is { } element)
         {
-            // A list of anything but bits can become a list of structs that start with such a field.
+            // A list of any type except Bool can become a list of structs whose first field has that type.
             return now.Element!.Kind == TypeKind.Struct && element.Kind is not (TypeKind.Struct or TypeKind.Bool)
                 ? Slots(newer, newer.Nodes[now.Element.TypeId]) is [{ Field: { Default.IsZero: true } first }, ..]
                     && Fits(element, first.Type)
@@ -165,7 +165,7 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
 
         _waiting.Enqueue((was.TypeId, now.TypeId));
 
-        // A field that became generic must be bound to its old type.
+        // If a field's type has become a type parameter, the argument for that parameter must be compatible with the old type.
         return was.Arguments.Zip(now.Arguments).All(pair => Fits(pair.First, pair.Second))
             && Slots(older, older.Nodes[was.TypeId])
                 .Zip(Slots(newer, newer.Nodes[now.TypeId]), (a, b) => (Old: a.Field.Type, New: b.Field.Type))
