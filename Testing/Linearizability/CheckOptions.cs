@@ -9,12 +9,12 @@ public sealed record CheckOptions
     /// <summary>The defaults.</summary>
     public static CheckOptions Default { get; } = new();
 
-    /// <summary>The longest search. After it, the verdict is <see cref="Verdict.Undecided"/>. One minute by default.</summary>
+    /// <summary>The time limit of the search. After it, the verdict is <see cref="Verdict.Undecided"/>. One minute by default.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The bytes that the search may hold in addition to the history, estimated from its tables and the states that the model allocates.
-    /// Beyond them, the verdict is <see cref="Verdict.Undecided"/>. 1 GiB by default.
+    /// The maximum bytes of memory that the search may use in addition to the history, estimated from its tables and the states that the
+    /// model allocates. Beyond this limit, the verdict is <see cref="Verdict.Undecided"/>. 1 GiB by default.
     /// </summary>
     public long MemoryBytesMax { get; init; } = 1L << 30;
 

@@ -13,7 +13,10 @@ public sealed record ExploreOptions
     /// <summary>The number of programs. 1,500 by default.</summary>
     public int Programs { get; init; } = 1_500;
 
-    /// <summary>The most schedules of each program. It gets fewer if they take more than 5,000 steps on average. 40 by default.</summary>
+    /// <summary>
+    /// The maximum number of schedules for each program; 40 by default. A program gets fewer if its schedules average more than 5,000
+    /// steps.
+    /// </summary>
     public int Schedules { get; init; } = 40;
 
     /// <inheritdoc cref="FuzzOptions.ClientsMax"/>
@@ -34,10 +37,12 @@ public sealed record ExploreOptions
     /// </summary>
     public int StepsMax { get; init; } = 2_000_000;
 
-    /// <summary>The most schedules that are tried to shrink a failure. 40,000 by default.</summary>
+    /// <summary>The maximum number of schedules that are tried to shrink a failure. 40,000 by default.</summary>
     public int ShrinkSchedules { get; init; } = 40_000;
 
-    /// <summary>Replays a test exactly. By default, the environment variable WW_SEED, or else a random number.</summary>
+    /// <summary>
+    /// The random seed. The same seed replays a test exactly. By default, the environment variable WW_SEED, or else a random number.
+    /// </summary>
     public ulong? Seed { get; init; }
 
     /// <inheritdoc cref="FuzzOptions.OutcomeOf"/>

@@ -63,8 +63,8 @@ public static class Explorer
     /// <param name="scenario">The code. It runs once for each schedule of each of the programs in the options.</param>
     /// <param name="options">The number of schedules.</param>
     /// <param name="cancellationToken">Cancels the test.</param>
-    /// <exception cref="LinearizabilityException">It throws or never ends.</exception>
-    /// <exception cref="NotSupportedException">It waits for something that no schedule controls, such as a socket.</exception>
+    /// <exception cref="LinearizabilityException">The scenario throws or never ends.</exception>
+    /// <exception cref="NotSupportedException">The scenario waits for something that no schedule controls, such as a socket.</exception>
     public static FuzzSummary ExploreScenario(
         Func<Task> scenario,
         ExploreOptions? options = null,

@@ -12,10 +12,13 @@ public sealed record FuzzOptions
     /// <summary>The number of programs. 100 by default.</summary>
     public int Programs { get; init; } = 100;
 
-    /// <summary>The most concurrent clients of a program, from 1 to 64. 3 by default.</summary>
+    /// <summary>The maximum number of concurrent clients of a program, from 1 to 64. 3 by default.</summary>
     public int ClientsMax { get; init; } = 3;
 
-    /// <summary>The most calls of each client. Up to as many run alone before the clients start, and after they end. 4 by default.</summary>
+    /// <summary>
+    /// The maximum number of calls of each client; 4 by default. The same limit applies to the sequential calls before the clients start,
+    /// and to those after they end.
+    /// </summary>
     public int CallsMax { get; init; } = 4;
 
     /// <summary>
@@ -24,7 +27,10 @@ public sealed record FuzzOptions
     /// </summary>
     public int? Runs { get; init; }
 
-    /// <summary>Generates the same programs again. By default, the environment variable WW_SEED, or else a random number.</summary>
+    /// <summary>
+    /// The random seed. The same seed generates the same programs again. By default, the environment variable WW_SEED, or else a random
+    /// number.
+    /// </summary>
     public ulong? Seed { get; init; }
 
     /// <summary>
@@ -33,7 +39,10 @@ public sealed record FuzzOptions
     /// </summary>
     public Func<Exception, CallOutcome?>? OutcomeOf { get; init; }
 
-    /// <summary>The longest run of a program. A longer one is a deadlock, unless the model lets it block. One minute by default.</summary>
+    /// <summary>
+    /// The time limit for one run of a program; one minute by default. A longer run counts as a deadlock, unless the model allows its calls
+    /// to block.
+    /// </summary>
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The longest time to shrink a failing program. After it, the smallest so far is reported. 20 s by default.</summary>

@@ -1,6 +1,9 @@
 namespace Wetware.Linearizability;
 
-/// <summary>The kinds of <see cref="Gap"/>. Those that say so fail a test unless its options accept them; the others are only listed.</summary>
+/// <summary>
+/// The kinds of <see cref="Gap"/>: things that a test could not check. Some kinds fail the test under the conditions given here, unless the
+/// test's options accept them. All other gaps are only listed.
+/// </summary>
 [Flags]
 public enum GapKinds
 {
@@ -8,15 +11,17 @@ public enum GapKinds
     None = 0,
 
     /// <summary>
-    /// A timer or a timeout was set, and fired in no run. It fails the test if many runs have set it, and it starts work: it has a
-    /// callback, or your code continues after it.
+    /// A timer or timeout was set, but never fired in any run. This fails the test if many runs set the timer and it would start work: it
+    /// has a callback, or your code continues after it.
     /// </summary>
     Timer = 1 << 0,
 
     /// <summary>A timeout expired because time jumped while threads could run, and its exception ended the run.</summary>
     EarlyTimeout = 1 << 1,
 
-    /// <summary>The code of an assembly ran as single steps. It fails the test if the assembly has no file.</summary>
+    /// <summary>
+    /// An assembly was not rewritten, so each call into it ran without a thread switch. This fails the test if the assembly has no file.
+    /// </summary>
     Assembly = 1 << 2,
 
     /// <summary>
@@ -26,32 +31,33 @@ public enum GapKinds
     SharedObject = 1 << 3,
 
     /// <summary>
-    /// A call of the file system or of native code ran as a single step. It fails the test if two threads use one native library at once,
-    /// or one writes a file that another uses. In the cluster simulator, each call of a native library does.
+    /// A call of the file system or of native code ran without a thread switch. This fails the test if two threads use one native library
+    /// at once, or one thread writes a file that another uses. In the cluster simulator, any call of a native library fails the test.
     /// </summary>
     ExternalCall = 1 << 4,
 
     /// <summary>
-    /// Static fields did not start anew in each run. It fails the test if it changes its own, and they are never restored, as with a
-    /// cancelled token source. If it is accepted, none start anew. The cluster simulator never resets those of packages.
+    /// Static fields were not reset between runs. This fails the test if a run changes static state of your own code that cannot be
+    /// restored, such as by cancelling a token source. If the options accept this kind, no static fields are reset at all. The cluster
+    /// simulator never resets the static fields of packages.
     /// </summary>
     StaticFields = 1 << 5,
 
-    /// <summary>No run of a scenario had two threads at work at once. It fails the test if none had a second thread at all.</summary>
+    /// <summary>No run of a scenario had two threads at work at once. This fails the test if no run had a second thread at all.</summary>
     SingleThread = 1 << 6,
 
     /// <summary>An assertion failed, and its exception was caught or lost. It fails the test.</summary>
     CaughtAssertion = 1 << 7,
 
     /// <summary>
-    /// A run of the cluster simulator had faults, and none of them hit this host. It fails the test if the host is not spared, and its
-    /// program ends before the faults in all runs.
+    /// A run of the cluster simulator had faults, and none of them hit this host. This fails the test if the host is not exempt from
+    /// faults, and its program ends before the faults in all runs.
     /// </summary>
     HostWithoutFault = 1 << 8,
 
     /// <summary>
-    /// A task that your code has dropped threw or had not ended, or a request to a simulated web application threw. It fails the test if the
-    /// exception of a task is that of a bug, such as a null reference.
+    /// A task that your code never awaited threw or had not ended, or a request to a simulated web application threw. This fails the test
+    /// if a task's exception indicates a bug, such as a null reference.
     /// </summary>
     UnobservedWork = 1 << 9,
 }

@@ -7,12 +7,15 @@ public sealed record HistoryOptions
     public static HistoryOptions Default { get; } = new();
 
     /// <summary>
-    /// The first value, in JSON or EDN: of a register, a counter or each key of a map; a list for a set or a queue; for a multi-register,
-    /// a map or the value of each register. By default null, zero or empty.
+    /// The initial state, in JSON or EDN. For a register, a counter or each key of a map, it is one value. For a set or a queue, it is a
+    /// list. For a multi-register, it is a map, or one value for all registers. By default null, zero or empty.
     /// </summary>
     public string? Initial { get; init; }
 
-    /// <summary>Whether each value is a pair of an independent key and a value. By default, if a call has the argument <c>[key, null]</c>.</summary>
+    /// <summary>
+    /// Whether each value is a pair of an independent key and a value. By default, this is assumed if some call has the argument <c>[key,
+    /// null]</c>.
+    /// </summary>
     public bool? HasIndependentKeys { get; init; }
 
     /// <summary>
@@ -25,8 +28,8 @@ public sealed record HistoryOptions
     public bool? NullReadIsUnknown { get; init; }
 
     /// <summary>
-    /// Whether the field <c>time</c>, or else <c>index</c>, orders the events instead of their lines. By default, a file is refused if that
-    /// changes its verdict.
+    /// Whether events are ordered by their field <c>time</c>, or else <c>index</c>, instead of by line. By default, a file is refused if
+    /// the two orders give different verdicts.
     /// </summary>
     public bool? IsOrderedByTime { get; init; }
 
@@ -37,7 +40,8 @@ public sealed record HistoryOptions
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>
-    /// The estimated bytes that the history and a check of it may hold together. Beyond them, the check is undecided. No limit by default.
+    /// The limit on the estimated memory of the history and its check together, in bytes. Beyond it, the check is undecided. No limit by
+    /// default.
     /// </summary>
     public long? MemoryBytesMax { get; init; }
 }

@@ -6,10 +6,12 @@ internal static class Limits
     /// <summary>The longest event of a history file, in characters. A longer one is bad input.</summary>
     public const int EventCharsMax = 1 << 22;
 
-    /// <summary>Nested collections in a value of a file. A deeper one is bad input, because the reader is recursive.</summary>
+    /// <summary>
+    /// The maximum nesting depth of collections in a history file. Deeper values are rejected, because the reader is recursive.
+    /// </summary>
     public const int NestingMax = 64;
 
-    /// <summary>Operations in one history file: more than a test can wait for.</summary>
+    /// <summary>The maximum number of operations in a history file. Checking even this many would take too long for a test.</summary>
     public const int FileOperationsMax = 1 << 24;
 
     /// <summary>
@@ -34,16 +36,18 @@ internal static class Limits
     /// </summary>
     public const int EventBytesPerChar = 32;
 
-    /// <summary>Steps of a controlled run that are kept for its report. Later ones are left out.</summary>
+    /// <summary>The maximum number of steps of a controlled run that are kept for its report. Later ones are left out.</summary>
     public const int TraceStepsMax = 50_000;
 
-    /// <summary>Operations drawn in a timeline, around the failure: a browser stays usable.</summary>
+    /// <summary>
+    /// The maximum number of operations that a timeline draws around the failure, so that the page stays usable in a browser.
+    /// </summary>
     public const int TimelineOperationsMax = 2_000;
 
-    /// <summary>Operations in each list of an explanation. Earlier ones are left out.</summary>
+    /// <summary>The maximum number of operations in each list of an explanation. Earlier ones are left out.</summary>
     public const int ExplainedOperationsMax = 25;
 
-    /// <summary>Characters of a value in a report. The middle of a longer one is left out.</summary>
+    /// <summary>The maximum number of characters of a value in a report. The middle of a longer one is left out.</summary>
     public const int ValueCharsMax = 400;
 
     /// <summary>

@@ -10,7 +10,7 @@ public sealed record Model<TState, TInput, TOutput>
 {
     internal Model(TState initial) => Initial = initial;
 
-    /// <summary>The state before the first call. With a <see cref="PartitionKey"/>, that of each partition.</summary>
+    /// <summary>The state before the first call. With a <see cref="PartitionKey"/>, each partition starts in this state.</summary>
     public TState Initial { get; init; }
 
     /// <summary>
@@ -52,7 +52,9 @@ field =
     /// <summary>Shows a state in reports.</summary>
     public Func<TState, string>? DescribeState { get; init; }
 
-    /// <summary>Invariant: exactly one of this and <see cref="Outcomes"/> is set.</summary>
+    /// <summary>
+    /// The transition function of a deterministic model. Invariant: exactly one of this and <see cref="Outcomes"/> is set.
+    /// </summary>
     internal Func<TState, TInput, (TState State, TOutput Output)>? Step { get; init; }
 
     internal Func<TState, TInput, IEnumerable<(TState State, TOutput Output)>>? Outcomes { get; init; }
@@ -71,7 +73,7 @@ field =
     /// <summary>Decides some histories without a search.</summary>
     internal Func<TState, IMonitor<TInput, TOutput>?>? Monitor { get; init; }
 
-    /// <summary>Whether its steps are known to change no state in place.</summary>
+    /// <summary>Whether this is a built-in model, whose steps are known never to mutate a state.</summary>
     internal bool IsBuiltIn { get; init; }
 
     private ValueComparer<TOutput> OutputComparer { get; } = new();

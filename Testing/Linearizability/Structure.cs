@@ -11,7 +11,8 @@ namespace Wetware.Linearizability;
 /// make equal states and outputs differ. Thread-safe.
 /// </summary>
 /// <param name="isExact">
-/// Whether to tell apart all that a model's step could: the order in a hash table, and fields that a type's own equality ignores.
+/// Whether to compare every detail that a model's step could observe, including the order in a hash table and fields that a type's own
+/// equality ignores.
 /// </param>
 internal sealed class Structure(bool isExact = false) : IEqualityComparer<object?>
 {
@@ -164,7 +165,8 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
     }
 
     /// <summary>
-    /// Compares by content, even objects without an equality of their own. No caller sees the identity of a private object, such as a lock.
+    /// Compares by content, even objects without an equality of their own. This suits private objects such as locks, whose identity no
+    /// caller can observe.
     /// </summary>
     private bool HaveSameContent(object? left, object? right) =>
         AreEqual(left, right)

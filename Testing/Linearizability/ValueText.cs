@@ -18,7 +18,7 @@ internal static class ValueText
         return text.Any(IsHidden) ? string.Concat(text.Select(static one => IsHidden(one) ? $"\\u{(int)one:x4}" : one.ToString())) : text;
     }
 
-    // These include the marks that reverse the direction of text.
+    // Whether a character is invisible and must be escaped. That includes the marks that reverse the direction of text.
     private static bool IsHidden(char one) => char.IsControl(one) || one is (>= '\u2028' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
 
     private static string Show(object? value, int depth) =>
@@ -34,7 +34,8 @@ internal static class ValueText
             _ => Composite(value, depth),
         };
 
-    // The text that the compiler writes for a record names the types of its collections instead of their items.
+    // Formats a composite value, such as a record, member by member. A record's generated ToString would print the types of its collections
+    // instead of their items.
     private static string Composite(object value, int depth)
     {
         var type = value.GetType();

@@ -45,7 +45,9 @@ internal sealed class Configurations
     /// <summary>A stored configuration. Valid until the next <see cref="Add"/>.</summary>
     public ReadOnlySpan<ulong> this[int id] => _words.AsSpan(id * Stride, Stride);
 
-    /// <summary>Stores a configuration. Returns its id; -1 if one that is at least as good exists.</summary>
+    /// <summary>
+    /// Stores a configuration. Returns its id; -1 if a stored configuration already allows everything that this one would.
+    /// </summary>
     public int Add(ReadOnlySpan<ulong> configuration)
     {
         Invariant.Check(configuration.Length == Stride, "a configuration of another search");

@@ -11,13 +11,16 @@ internal interface IMonitor<TInput, TOutput>
     /// An empty list. For a linearizable history, it receives the positions in a valid order. Otherwise, it may receive an order that is
     /// valid up to the operation that is probably wrong.
     /// </param>
-    /// <param name="budget">What it may use.</param>
+    /// <param name="budget">The limits on time and memory.</param>
     Verdict? Check(Operation<TInput, TOutput>[] history, List<int> order, Budget budget);
 
     /// <summary>The positions of a minimal failing part of a history; null to leave that to the search.</summary>
     int[]? Minimize(Operation<TInput, TOutput>[] history, Budget budget) => null;
 
-    /// <summary>Replays the monitor's order on a plain object, if the model's immutable states are too slow for that; otherwise null.</summary>
+    /// <summary>
+    /// Verifies an order by replaying it on a mutable object, where the model's immutable states would be too slow. Returns whether the
+    /// order is valid; null to have it replayed on the model instead.
+    /// </summary>
     bool? Replays(Operation<TInput, TOutput>[] history, List<int> order) => null;
 
     /// <summary>

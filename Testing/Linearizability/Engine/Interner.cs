@@ -40,7 +40,7 @@ internal sealed class Interner<T>(IEqualityComparer<T>? comparer)
 
     public void Clear()
     {
-        // Clearing takes time in proportion to the capacity, which an earlier and larger search may have left.
+        // Also shrink the dictionary: clearing takes time in proportion to its capacity, which may be left from a much larger search.
         var used = _values.Count;
         _ids.Clear();
         _ids.TrimExcess(Math.Max(64, 4 * used));

@@ -9,7 +9,10 @@ namespace Wetware.Linearizability.Engine;
 /// </summary>
 internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState, TInput, TOutput> checker, Budget budget)
 {
-    /// <summary>The positions of a sub-history that is not linearizable, and the culprit, which is -1 if the time was too short.</summary>
+    /// <summary>
+    /// Returns the positions of a sub-history that is not linearizable, and the position of the culprit; -1 if time ran out before it was
+    /// found.
+    /// </summary>
     public (int[] Kept, int Culprit) Minimize(Operation<TInput, TOutput>[] all)
     {
         if (!budget.IsLate && checker.Monitor?.Minimize(all, budget) is { } part)
@@ -128,7 +131,10 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         return latest;
     }
 
-    /// <summary>Does the work of <see cref="Corrected"/> without a search, if the last operation is a read and the monitor orders the others.</summary>
+    /// <summary>
+    /// A shortcut for <see cref="Corrected"/> without a search. Returns null unless the last operation is a read and the model's
+    /// specialized checker finds a valid order of all other operations.
+    /// </summary>
     private Operation<TInput, TOutput>? CorrectedRead(Operation<TInput, TOutput>[] history)
     {
         var (read, others, direct) = (history[^1], history[..^1], budget with { StepsMax = 0 });

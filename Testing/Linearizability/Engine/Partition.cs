@@ -11,7 +11,7 @@ internal sealed record Partition((object? Object, object? Part) Key, List<int> P
     /// <summary>The positions of its failed operations, for reports.</summary>
     public List<int> Failed { get; } = [];
 
-    /// <summary>The positions in a valid order, if <see cref="ClientOrder"/> needs that.</summary>
+    /// <summary>The operations' positions in a valid linearization. Filled only if <see cref="ClientOrder"/> needs it.</summary>
     public List<int> Order { get; } = [];
 
     /// <summary>The partitions of a history, the smallest first.</summary>

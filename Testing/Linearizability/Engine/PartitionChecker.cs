@@ -58,7 +58,7 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
         }
     }
 
-    /// <param name="operations">Those of one partition, none of them failed.</param>
+    /// <param name="operations">The operations of one partition, without the failed ones.</param>
     /// <param name="budget">What the search may use.</param>
     /// <param name="excused">
     /// The position of an operation that must take effect between its invocation and its return, but may have any output; -1 for none.

@@ -60,7 +60,7 @@ internal sealed class Schedule
     /// <param name="reads">Whether a call only reads, by position.</param>
     /// <param name="resets">Whether a call resets the state, by position.</param>
     /// <param name="previous">See <see cref="ClientOrder.Previous"/>.</param>
-    /// <param name="budget">What it may use.</param>
+    /// <param name="budget">The limits on time and memory.</param>
     public void Load(long[] invoked, long[] returned, int[] calls, bool[] reads, bool[] resets, int[]? previous, Budget budget)
     {
         var byInvocation = Enumerable.Range(0, calls.Length).Where(at => calls[at] != Pruned).ToArray();
@@ -125,7 +125,8 @@ internal sealed class Schedule
                 lastReset = resets[byInvocation[next]] ? Math.Max(lastReset, number) : lastReset;
             }
 
-            // Returns without an invocation between them share one list, so that many equal times take linear memory.
+            // Consecutive returns without an invocation between them share one list of candidates. That keeps the memory linear when many
+            // times are equal.
             if (_candidates.Count > end)
             {
                 budget.Require(Bytes);

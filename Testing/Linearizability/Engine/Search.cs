@@ -199,8 +199,8 @@ internal sealed class Search
     }
 
     /// <summary>
-    /// Whether a read in progress can never be right: its answer excludes the state, and each operation that resets the state has returned
-    /// already, or begins after the read.
+    /// Whether a read in progress can never be linearized: its output is impossible from this state without a reset (such as an overwrite),
+    /// and every resetting operation has already returned or begins after the read.
     /// </summary>
     private bool IsDeadEnd()
     {

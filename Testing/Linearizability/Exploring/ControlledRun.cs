@@ -34,7 +34,9 @@ internal sealed class ControlledRun<TInput, TOutput>(
 
     public FailedAssertions Assertions { get; } = new();
 
-    /// <summary>See <see cref="DiscardedTasks.FirstBug"/>.</summary>
+    /// <summary>
+    /// The first exception of an unawaited task that indicates a bug; null if there is none. See <see cref="DiscardedTasks.FirstBug"/>.
+    /// </summary>
     public Exception? Unawaited { get; set; }
 
     public bool IsCreated { get; private set; }

@@ -7,8 +7,8 @@ namespace Wetware.Linearizability.Exploring;
 
 /// <summary>Follows the runs of one test, and lists what they have not checked.</summary>
 /// <param name="sandbox">The rewritten code.</param>
-/// <param name="races">Its race detector.</param>
-/// <param name="generators">Its packages that generate code.</param>
+/// <param name="races">The race detector of the test.</param>
+/// <param name="generators">Tracks the packages that generate code at run time.</param>
 /// <param name="test">The function that the user has written.</param>
 internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerators generators, MethodInfo test) : IRunObserver
 {
@@ -25,7 +25,9 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
     private readonly Dictionary<SiteId, bool> _isOwnPause = [];
     private readonly HashSet<SiteId> _pausesOfRun = [];
 
-    /// <summary>The pauses during which a run has waited for another timer. See <see cref="OnIdle"/>.</summary>
+    /// <summary>
+    /// The sleeps and delays that a run had started before it waited for another timer. They need not ever end; see <see cref="OnIdle"/>.
+    /// </summary>
     private readonly HashSet<SiteId> _overtaken = [];
     private readonly HashSet<SiteId> _httpTimeouts = [];
     private readonly HashSet<SiteId> _externalCalls = [];
@@ -55,7 +57,10 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
             .Select(one => PlaceOf(one.Key))
             .FirstOrDefault();
 
-    /// <summary>Call it before the threads of the run are unwound. Returns the exception of a bug that nobody has awaited.</summary>
+    /// <summary>
+    /// Ends a run; call it before the run's threads are unwound. Returns the exception of an unawaited task if it indicates a bug, or else
+    /// null.
+    /// </summary>
     public Exception? EndRun()
     {
         var bug = _discarded?.FirstBug;
@@ -97,8 +102,8 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
     }
 
     /// <summary>
-    /// A pause may be meant never to end: a fake server replies after five seconds, and the test waits for its timeout of one. So a pause
-    /// need not end if a run has waited for another timer meanwhile.
+    /// Exempts this run's sleeps and delays so far from having to fire, because the run is waiting for another timer. Such a delay may be
+    /// meant never to end: a fake server would reply after five seconds, but the test waits for its own one-second timeout.
     /// </summary>
     public void OnIdle() => _overtaken.UnionWith(_pausesOfRun);
 

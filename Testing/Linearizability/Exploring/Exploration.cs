@@ -10,21 +10,24 @@ namespace Wetware.Linearizability.Exploring;
 /// <summary>One test under controlled schedules. Invariant: nothing in it depends on real time, except for giving up.</summary>
 internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 {
-    /// <summary>The steps after which the model is asked whether the calls may spin. A schedule is also budgeted at this many.</summary>
+    /// <summary>
+    /// The step budget of an average schedule. It is also the number of steps without progress after which the model is asked whether the
+    /// calls may block.
+    /// </summary>
     private const int UsualSteps = 5_000;
 
-    /// <summary>The calls that cost as much to record and check as a short schedule does to run.</summary>
+    /// <summary>The number of calls whose recording and checking cost as much as running one short schedule.</summary>
     private const int UsualCalls = 16;
 
     /// <summary>How many times longer than a call the creation of the object may take.</summary>
     private const int CreationFactor = 100;
 
-    /// <summary>The schedules that a program gets, however long they are.</summary>
+    /// <summary>The minimum number of schedules for each program, however many steps they take.</summary>
     private const int SchedulesMin = 4;
 
     private static readonly DateTime s_start = new(2025, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
-    /// <summary>The real time that the first hang waits, in case its threads are only waiting for real I/O.</summary>
+    /// <summary>How long to wait in real time at the first apparent hang, in case its threads are only waiting for real I/O.</summary>
     private static readonly TimeSpan s_escapeTime = TimeSpan.FromMilliseconds(250);
 
     private static readonly string[] s_libraries =
@@ -82,8 +85,8 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     /// <summary>The work so far, in schedules of the usual length.</summary>
     public long Effort => _summary.Runs + (_scheduler.Steps / UsualSteps) + (_summary.Calls.Known / UsualCalls);
 
-    /// <param name="draw">Draws the program with a number.</param>
-    /// <param name="shrinker">Shrinks a call; null if the program is to stay.</param>
+    /// <param name="draw">Generates the test program with the given sequence number.</param>
+    /// <param name="shrinker">Returns simpler variants of a call; null if the program must not be shrunk.</param>
     public FuzzSummary Run(Func<Prng, int, ConcurrentProgram<TInput>> draw, Func<TInput, IEnumerable<TInput>>? shrinker)
     {
         _isScenario = shrinker is null;
@@ -153,7 +156,10 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         };
     }
 
-    /// <summary>Tries random schedules of a program. By default, it tries fewer if they are long.</summary>
+    /// <summary>
+    /// Tries random schedules of a program, and returns the first failure, or null. With <c>limitsSteps</c>, it tries fewer schedules if
+    /// they are long.
+    /// </summary>
     public Failure<TInput>? Search(ConcurrentProgram<PlannedCall<TInput>> program, int schedules, bool limitsSteps = true)
     {
         var (strategy, stepsEnd) = (new RandomStrategy(_random.Next()), _scheduler.Steps + ((long)schedules * UsualSteps));

@@ -6,8 +6,8 @@ namespace Wetware.Linearizability.Exploring;
 
 /// <summary>The threads of a run that cannot end, as they were before they were unwound.</summary>
 /// <param name="threads">The scheduler's threads.</param>
-/// <param name="steps">The steps of a livelock; null if all threads wait.</param>
-/// <param name="hasModel">False for a scenario.</param>
+/// <param name="steps">The number of steps without progress, for a livelock; null if all threads are blocked.</param>
+/// <param name="hasModel">Whether the test has a model; false for a test that only runs a scenario function.</param>
 internal sealed class Hang(List<ControlledThread> threads, long? steps, bool hasModel)
 {
     public string Headline { get; } =

@@ -15,7 +15,7 @@ internal sealed class EventPairing
     private readonly List<int> _drains = [];
     private bool? _hasTimes;
 
-    /// <summary>The operations so far. Their outputs are in their calls.</summary>
+    /// <summary>The operations paired so far. Each output is stored in the operation's <c>FileCall</c>, not in its <c>Output</c>.</summary>
     public List<Operation<FileCall, bool>> Operations { get; } = [];
 
     /// <summary>The estimated memory of the operations, with their translation for a model.</summary>
@@ -26,7 +26,9 @@ internal sealed class EventPairing
     /// <summary>Whether each line of the file describes a whole call with its start and end times, instead of one event.</summary>
     public bool HasIntervals => _hasTimes == true;
 
-    /// <summary>The rank of each event by its own time, or else by its index; null unless all have one.</summary>
+    /// <summary>
+    /// The rank of each event when sorted by the file's "time" field, or else by its "index" field; null unless every event has that field.
+    /// </summary>
     public int[]? Clock { get; private set; }
 
     /// <summary>The first line whose timestamp is earlier than that of the event before it; null if the file is in order.</summary>

@@ -23,7 +23,7 @@ internal sealed record FileEvent(int Line, object? Process, string? Type, string
     /// <summary>The output of a call that has both an argument and an output.</summary>
     public object? Result { get; init; }
 
-    /// <summary>Set if the event is a whole operation with its own times.</summary>
+    /// <summary>The start time, if the record describes a whole operation instead of one event; otherwise null.</summary>
     public object? Start { get; init; }
 
     public object? End { get; init; }

@@ -49,7 +49,7 @@ internal static partial class JepsenLog
         using var reader = new StringReader(text);
         var scanner = new Scanner(reader, line, bufferChars: 64);
 
-        // The error is any text, and need not be EDN.
+        // Read only the first four fields as EDN. The error after them can be any text.
         return new EdnReader(scanner).Take(4) is [long process, string type, string function, var value]
             ? new(line, process, type, function, value) { HasError = scanner.BeginEvent(), IsTextLog = true }
             : throw new HistoryFormatException(line, Expected);

@@ -83,7 +83,7 @@ internal static class JsonEvents
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
-            // The rest of the framework's message is for programmers.
+            // Keep only the start of the JSON parser's message. The rest has details that do not help the file's author.
             string[] ends = [" LineNumber:", " at the end which is not supported"];
             throw new HistoryFormatException(line, $"expected one JSON object: {failure.Message.Split(ends, StringSplitOptions.None)[0]}");
         }

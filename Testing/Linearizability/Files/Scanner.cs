@@ -20,7 +20,9 @@ internal sealed class Scanner(TextReader text, int firstLine = 1, int bufferChar
     /// <summary>The line of the next character.</summary>
     public int Line { get; private set; } = firstLine;
 
-    /// <summary>A character that is not yet consumed, or <see cref="End"/>. It must lie within the size of the buffer.</summary>
+    /// <summary>
+    /// Returns a character ahead without consuming it, or <see cref="End"/>. The distance must be less than the size of the buffer.
+    /// </summary>
     public int Peek(int ahead = 0)
     {
         while (_at + ahead >= _length)

@@ -27,8 +27,8 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
     private const int RunsDefault = 2_000;
 
     /// <summary>
-    /// Caps the number of runs with overlapping calls that a test aims for, per program. A test that reaches less than a tenth of its aim
-    /// has not checked enough to pass.
+    /// The upper limit, per program, on how many runs with overlapping calls a test aims for. A test that reaches less than a tenth of its
+    /// target fails, because it has checked too little.
     /// </summary>
     private const int OverlapsPerProgram = 20;
 
@@ -134,7 +134,7 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
                 return finding;
             }
 
-            // A program that blocks takes long, and is likely to block again.
+            // Stop after a run that blocked: such a run is slow, and the program is likely to block again.
             left = executions[^1].Abandoned is null ? left - executions.Length : 0;
         } while (left > 0 && (options.Runs is not null || Stopwatch.GetElapsedTime(started) < s_programTime * effort));
         return null;

@@ -21,9 +21,9 @@ internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Cli
         new(parts[0], Array.FindAll(parts[1..^1], static calls => calls.Length > 0), parts[^1]);
 
     /// <param name="calls">Generates the calls.</param>
-    /// <param name="random">Decides everything.</param>
-    /// <param name="clientsMax">The most clients.</param>
-    /// <param name="callsMax">The most calls of each.</param>
+    /// <param name="random">The source of all random choices.</param>
+    /// <param name="clientsMax">The maximum number of clients.</param>
+    /// <param name="callsMax">The maximum number of calls of each client.</param>
     /// <param name="progress">
     /// The progress of the test, from 0 to 1. The generated values grow with it; it starts with small ones because they collide more often.
     /// </param>

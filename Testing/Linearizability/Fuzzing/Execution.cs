@@ -46,7 +46,7 @@ internal sealed class Execution<TInput, TOutput>
     /// </summary>
     public Operation<TInput, TOutput>[]? Abandoned { get; set; }
 
-    /// <summary>Grows with each invocation and return.</summary>
+    /// <summary>A logical clock, which advances with each invocation and return.</summary>
     public long Clock => Volatile.Read(ref _clock);
 
     public Operation<TInput, TOutput>[] History =>

@@ -4,7 +4,7 @@ using Wetware.Linearizability.Reports;
 namespace Wetware.Linearizability.Fuzzing;
 
 /// <summary>What went wrong in a run.</summary>
-/// <param name="Text">Describes it, unless the result does.</param>
+/// <param name="Text">The description of the failure; null if <c>Result</c> explains it.</param>
 /// <param name="Result">The check that failed.</param>
 /// <param name="Exception">What the code under test threw.</param>
 internal sealed record Finding(string? Text, CheckResult? Result = null, Exception? Exception = null)
@@ -14,7 +14,7 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
 
     public Interleaving? Interleaving { get; private init; }
 
-    /// <summary>Precedes the interleaving in the report.</summary>
+    /// <summary>A hint for the user, which the report prints before the interleaving of the threads.</summary>
     public string? Advice { get; init; }
 
     public Finding With(Interleaving steps) => this with { Interleaving = steps, Result = Result?.With(steps) };
@@ -29,7 +29,7 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
         {
             try
             {
-                // Tests that run in parallel may share a seed.
+                // Add a random suffix to the file name, because tests that run in parallel may share a seed.
                 var path = Path.Combine(Directory.CreateDirectory(folder).FullName, $"{seed}-{Guid.NewGuid().ToString("N")[..8]}.html");
                 using var page = new StreamWriter(path, append: false, Encoding.UTF8);
                 if (Result is null)

@@ -2,7 +2,10 @@ using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Fuzzing;
 
-/// <summary>Judges the histories of a test's runs. In them, a call in progress returns at <see cref="long.MaxValue"/>.</summary>
+/// <summary>
+/// Judges the histories of a test's runs. In these histories, a call that is still in progress has the return time
+/// <see cref="long.MaxValue"/>.
+/// </summary>
 internal sealed class Judge<TState, TInput, TOutput>(
     Model<TState, TInput, TOutput> model,
     CheckOptions options,
@@ -40,7 +43,9 @@ internal sealed class Judge<TState, TInput, TOutput>(
             ? result
             : null;
 
-    /// <summary>Whether calls are in progress, and some valid order of the others ends in a state in which all of them may block.</summary>
+    /// <summary>
+    /// Whether calls are in progress, and some valid order of the completed calls ends in a state in which all calls in progress may block.
+    /// </summary>
     public bool MayWait(Operation<TInput, TOutput>[] history)
     {
         const long Last = long.MaxValue / 2;

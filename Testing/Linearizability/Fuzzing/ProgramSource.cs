@@ -24,7 +24,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
     private readonly Dictionary<ValueTuple<object?>, TState> _states = new(new ValueComparer<ValueTuple<object?>>());
     private readonly Fingerprints _prints = new();
 
-    /// <param name="random">Decides everything.</param>
+    /// <param name="random">The source of all random choices.</param>
     /// <param name="progress">The progress of the test, from 0 to 1. The generated values grow with it.</param>
     public ConcurrentProgram<TInput> Draw(Prng random, double progress) =>
         Unblocked(ConcurrentProgram<TInput>.Draw(calls, random, clientsMax, callsMax, progress));
@@ -47,7 +47,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
             return Unblocked(random.Chance(0.15) ? program with { Before = [] } : program);
         }
 
-        // Capacities tend to be powers of two.
+        // Often fill the object to a power of two or just below, because that is where collections tend to resize.
         var exponent = random.NextDouble() * Math.Log2(fillCallsMax + 1);
         var count = random.Chance(0.5) ? (int)Math.Pow(2, exponent) : (1 << (int)Math.Ceiling(exponent - 0.1)) - random.Between(0, 2);
         var (first, choices) = (new List<TInput>(), random.Chance(0.8) ? FillChoices : 1);
@@ -106,7 +106,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
         return true;
     }
 
-    /// <summary>A state after the call; none if it blocks.</summary>
+    /// <summary>Returns an array with one possible state after the call; empty if the call would block.</summary>
     private TState[] Next(TInput call)
     {
         var state = _states.GetValueOrDefault(KeyOf(call), model.Initial);

@@ -15,10 +15,16 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
     CancellationToken cancellationToken
 ) : IDisposable
 {
-    /// <summary>The most runs for one wake-up. A batch also ends after <see cref="s_batchTime"/>, so that the caller can check it.</summary>
+    /// <summary>
+    /// The maximum number of runs in a batch, for which the threads are woken once. A batch also ends after <see cref="s_batchTime"/>, so
+    /// that the caller can check it.
+    /// </summary>
     private const int BatchRunsMax = 200;
 
-    /// <summary>Spins before a thread yields: about the time of a run. With more threads than cores, spinning longer only delays them.</summary>
+    /// <summary>
+    /// The number of spins before a thread yields, which takes about as long as a run. With more threads than cores, spinning longer only
+    /// delays them.
+    /// </summary>
     private const int SpinsMax = 300;
 
     private static readonly TimeSpan s_batchTime = TimeSpan.FromMilliseconds(20);

@@ -95,7 +95,7 @@ internal static class CancellationHooks
         }
     }
 
-    /// <summary>A source on the user's own clock.</summary>
+    /// <summary>Marks a token source that uses the user's own <c>TimeProvider</c>, so that the hooks leave its timer alone.</summary>
     private sealed class OwnClock(TimeSpan delay, TimeProvider time) : CancellationTokenSource(delay, time);
 
     private sealed class Linked : CancellationTokenSource

@@ -8,7 +8,7 @@ internal static class ClockHooks
 {
     private static readonly VirtualTime s_time = new(TimerRole.Delay);
 
-    /// <summary>The same clock for timers of each <see cref="TimerRole"/>.</summary>
+    /// <summary>The same virtual clock, with one provider for each <see cref="TimerRole"/> that its timers can have.</summary>
     public static TimeProvider Callbacks { get; } = new VirtualTime(TimerRole.Callback);
 
     public static TimeProvider Timeouts { get; } = new VirtualTime(TimerRole.Timeout);

@@ -148,7 +148,7 @@ internal class ComponentTimer : Component, ISupportInitialize
         }
         catch (Exception failure) when (failure is not Scheduling.RunAbortedException)
         {
-            // The original ignores the exceptions of its handlers, and correct programs rely on that.
+            // Ignore the exception. System.Timers.Timer also swallows the exceptions of its handlers, and correct programs rely on that.
         }
     }
 }

@@ -2,7 +2,10 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>The default <see cref="SynchronizationContext"/> posts to the global queue of the thread pool, which bypasses <see cref="PoolCapture"/>.</summary>
+/// <summary>
+/// Hooks that keep posted callbacks under the scheduler's control. The default <see cref="SynchronizationContext"/> posts to the global
+/// queue of the thread pool, which bypasses <see cref="PoolCapture"/>.
+/// </summary>
 internal static class ContextHooks
 {
     [Replaces(typeof(SynchronizationContext))]
@@ -12,7 +15,10 @@ internal static class ContextHooks
     public static void PostToPool(SynchronizationContext _, SendOrPostCallback work, object? state) =>
         ThreadHooks.QueueUserWorkItem(work.Invoke, state);
 
-    /// <summary>Precedes the constructor of a <see cref="Progress{T}"/>, which takes the current context or else the default.</summary>
+    /// <summary>
+    /// Installs a temporary controlled context if the thread has none. Called before the constructor of a <see cref="Progress{T}"/>, which
+    /// would otherwise capture the default context.
+    /// </summary>
     public static void BeginCapture()
     {
         if (SynchronizationContext.Current is null)

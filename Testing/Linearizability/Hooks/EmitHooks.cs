@@ -6,8 +6,8 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// A dynamic module keeps its types from run to run, while the static fields that cache them start anew. So a proxy library defines the
-/// same type again, which would throw. It gets a suffix instead.
+/// Hooks that add a suffix to the name of a dynamic type if an earlier run has defined that name. A dynamic module keeps its types between
+/// runs, but the static fields that cache them are reset. So a proxy library defines the same type again, which would otherwise throw.
 /// </summary>
 internal static class EmitHooks
 {
@@ -51,7 +51,10 @@ internal static class EmitHooks
     public static EnumBuilder DefineEnum(ModuleBuilder module, string name, TypeAttributes kind, Type underlying) =>
         module.DefineEnum(Unused(module, name), kind, underlying);
 
-    /// <summary>A name that one run defines twice stays the same, so that it throws as it really would.</summary>
+    /// <summary>
+    /// Returns a type name that no earlier run has used. A name that is defined twice in one run gives the same result, so the duplicate
+    /// throws as it would without the hooks.
+    /// </summary>
     private static string Unused(ModuleBuilder module, string name)
     {
         if (ControlledThread.Current?.Scheduler.Host is not { } run || string.IsNullOrEmpty(name))

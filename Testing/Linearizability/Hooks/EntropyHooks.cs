@@ -109,7 +109,7 @@ internal static class EntropyHooks
             return Identity.GetHashCode;
         }
 
-        // The hash of a record includes that of its type.
+        // Hash a Type by its name. This must be deterministic too, because a record's hash code includes the hash code of its Type.
         if (typeof(Type).IsAssignableFrom(type))
         {
             return static value => GetHashCode(((Type)value).Name, StringComparison.Ordinal);

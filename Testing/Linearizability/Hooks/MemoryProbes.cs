@@ -16,7 +16,9 @@ internal static class MemoryProbes
 
     public static int LengthOfMemory<T>(ReadOnlyMemory<T> memory) => memory.Length;
 
-    /// <summary>The caller keeps the result in a pinned local.</summary>
+    /// <summary>
+    /// Returns a reference to the span's first byte. The caller stores it in a pinned local, which pins the span's memory.
+    /// </summary>
     public static ref byte Pin<T>(ReadOnlySpan<T> span) => ref Unsafe.As<T, byte>(ref MemoryMarshal.GetReference(span));
 
     public static void OfSpan<T>(ReadOnlySpan<T> span, int count, Use use)

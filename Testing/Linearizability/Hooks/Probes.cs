@@ -52,7 +52,9 @@ internal static class Probes
         }
     }
 
-    /// <summary>The same for a struct, such as an enumerator, or a variable of a type parameter.</summary>
+    /// <summary>
+    /// Like <c>Operand</c>, for an operand that is passed by reference: a struct such as an enumerator, or a variable of a generic type.
+    /// </summary>
     public static void Variable<T>(ref T operand, string member)
         where T : allows ref struct
     {
@@ -90,7 +92,10 @@ internal static class Probes
         Compiled();
     }
 
-    /// <summary>Notes the cost of compiling code. A static constructor pays it only once.</summary>
+    /// <summary>
+    /// Reports that the thread compiles code, which is expensive. Compilation in a static constructor is not reported, because it happens
+    /// only once.
+    /// </summary>
     public static void Compiled()
     {
         if (ControlledThread.Current is { AtomicDepth: 0 } thread)
@@ -99,7 +104,7 @@ internal static class Probes
         }
     }
 
-    /// <summary>Notes the file of the next call.</summary>
+    /// <summary>Tells the race detector which file the next call uses.</summary>
     public static void File(string? path, Use use)
     {
         if (!string.IsNullOrEmpty(path) && !path.Contains('\0', StringComparison.Ordinal) && ControlledThread.Current is { } thread)
@@ -108,7 +113,9 @@ internal static class Probes
         }
     }
 
-    /// <summary>Notes the native code of the next call, which may change any of its state.</summary>
+    /// <summary>
+    /// Tells the race detector which native library the next call uses. Every such call counts as a write to that library's state.
+    /// </summary>
     public static void Native(string name)
     {
         if (ControlledThread.Current is { } thread)
@@ -131,7 +138,9 @@ internal static class Probes
             }
         };
 
-    /// <summary>Adds a point after a function, where the library that has called it is about to publish its result.</summary>
+    /// <summary>
+    /// Wraps a factory delegate so that threads can switch after it returns, just before the library that called it stores the result.
+    /// </summary>
     public static Func<TResult>? Factory<TResult>(Func<TResult>? create, int site) => create is null ? null : () => Publish(create(), site);
 
     public static Func<T, TResult>? Factory<T, TResult>(Func<T, TResult>? create, int site) =>
@@ -140,14 +149,16 @@ internal static class Probes
     public static Func<T1, T2, TResult>? Factory<T1, T2, TResult>(Func<T1, T2, TResult>? create, int site) =>
         create is null ? null : (key, argument) => Publish(create(key, argument), site);
 
-    /// <summary>Shows the race detector each collection that a query gets from a function, and is about to enumerate.</summary>
+    /// <summary>
+    /// Wraps the selector of a LINQ query, so that the race detector sees each collection that the selector returns for enumeration.
+    /// </summary>
     public static Func<T, TResult>? Selector<T, TResult>(Func<T, TResult>? select, int site) =>
         select is null ? null : item => Enumerate(select(item), site);
 
     public static Func<T1, T2, TResult>? Selector<T1, T2, TResult>(Func<T1, T2, TResult>? select, int site) =>
         select is null ? null : (item, index) => Enumerate(select(item, index), site);
 
-    /// <summary>Takes the place of the instruction that drops a task.</summary>
+    /// <summary>Replaces the IL instruction that discards a task without awaiting it, and reports that task.</summary>
     public static void Discard(object? dropped, int site)
     {
         if (dropped is Task { IsCompletedSuccessfully: false } task)

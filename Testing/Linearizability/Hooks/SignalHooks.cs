@@ -4,7 +4,7 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Semaphores, events, and the locks whose state only an attempt reveals.</summary>
+/// <summary>Hooks for semaphores, events, and those locks whose state can be learned only by trying to take them.</summary>
 internal static class SignalHooks
 {
     private static readonly object s_anySpinLock = default(SpinLock);
@@ -75,7 +75,7 @@ internal static class SignalHooks
     public static bool WaitAll(WaitHandle[] handles, WaitLimit limit) =>
         Take(handles, limit, time => WaitHandle.WaitAll(handles, time) ? 0 : WaitHandle.WaitTimeout) == 0;
 
-    /// <summary>An event releases its waiters at once, even if it is reset before they run.</summary>
+    /// <summary>Sets an event and releases its waiters at once, so that they wake even if the event is reset before they run.</summary>
     [Replaces]
     public static bool Set(EventWaitHandle signal)
     {
@@ -119,7 +119,10 @@ internal static class SignalHooks
     [Replaces]
     public static int Release(Semaphore semaphore) => Release(semaphore, 1);
 
-    /// <summary>The waiters get the permits at once, so the next release finds room for its own.</summary>
+    /// <summary>
+    /// Releases a semaphore and gives the permits to its waiters at once. Otherwise, the next release could wrongly exceed the maximum
+    /// count.
+    /// </summary>
     [Replaces]
     public static int Release(Semaphore semaphore, int count)
     {
@@ -206,7 +209,10 @@ internal static class SignalHooks
         return taken == WaitHandle.WaitTimeout ? wait(time) : taken;
     }
 
-    /// <summary>Only the waiter itself can take a lock, so it tries again after each release.</summary>
+    /// <summary>
+    /// Waits for a lock by trying to enter it after each release. The scheduler cannot take the lock on the waiter's behalf, because a lock
+    /// belongs to the thread that takes it.
+    /// </summary>
     public static bool Retry(object gate, WaitLimit limit, Func<TimeSpan, bool> tryEnter)
     {
         if (ControlledThread.Current is not { Scheduler: var scheduler } thread)

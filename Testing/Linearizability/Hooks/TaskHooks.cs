@@ -52,7 +52,9 @@ internal static class TaskHooks
     public static bool Wait(Task task, WaitLimit limit) =>
         Ends(task, limit, () => task.IsCompleted) && task.Wait((int)limit.Time.TotalMilliseconds, limit.Token);
 
-    /// <summary>Like the real overload, and unlike the others, this checks the token before the task.</summary>
+    /// <summary>
+    /// Checks the token before the task, as the real overload with these parameters does. The other overloads check the task first.
+    /// </summary>
     [Replaces]
     public static bool Wait(Task task, TimeSpan timeout, CancellationToken token)
     {

@@ -13,7 +13,10 @@ internal static class TimerHooks
     [Replaces(typeof(PeriodicTimer))]
     public static PeriodicTimer NewPeriodicTimer(TimeSpan period) => NewPeriodicTimer(period, ClockHooks.Callbacks);
 
-    /// <summary>Its finalizer would end a wait that an earlier run has left behind, and so continue that run's code on a real thread.</summary>
+    /// <summary>
+    /// Creates a periodic timer whose finalizer is suppressed. The finalizer would end a wait that an earlier run has left behind, and so
+    /// continue that run's code on a real thread.
+    /// </summary>
     [Replaces(typeof(PeriodicTimer))]
     [SuppressMessage("Usage", "CA1816", Justification = "No finalizer may run.")]
     public static PeriodicTimer NewPeriodicTimer(TimeSpan period, TimeProvider time)
@@ -127,7 +130,7 @@ internal static class TimerHooks
     public static ConfiguredAsyncDisposable ConfigureAwait(IAsyncDisposable disposable, bool continuesOnContext) =>
         (disposable is Timer timer ? new Disposal(timer) : disposable).ConfigureAwait(continuesOnContext);
 
-    /// <summary>The real timer throws for any other time.</summary>
+    /// <summary>Whether a due time or period is in the range that the real timer accepts.</summary>
     private static bool IsValid(TimeSpan time) => (long)time.TotalMilliseconds is >= Timeout.Infinite and < uint.MaxValue;
 
     private static TimeSpan Whole(TimeSpan time) => TimeSpan.FromMilliseconds((long)time.TotalMilliseconds);

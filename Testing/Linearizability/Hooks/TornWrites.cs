@@ -10,7 +10,7 @@ namespace Wetware.Linearizability.Hooks;
 /// </summary>
 internal static class TornWrites
 {
-    /// <summary>The parts of one store. A wider struct has several words in each.</summary>
+    /// <summary>The maximum number of parts into which a store is split. For a struct with more words, a part has several words.</summary>
     private const int PartsMax = 4;
 
     public static void Store<T>(ref T target, T value, int site)
@@ -25,9 +25,9 @@ internal static class TornWrites
 
         var parts = Math.Min(words, PartsMax);
 
-        // Sometimes store the parts in reverse. A simulated load is atomic, but a real one can see the old first word and the new
-        // second word. Only a reversed store exposes that combination. A package is left its order: it may rely on
-        // the first word being stored first, as protobuf-net does with the array and the length of a list.
+        // Sometimes store the parts in reverse. A simulated load is atomic, but a real one can see the old first word and the new second
+        // word. Only a reversed store exposes that combination. Stores in packages are never reversed: a package may rely on the first word
+        // being stored first, as protobuf-net does with the array and the length of a list.
         var isReversed = thread.Scheduler.Host.NextSeed() % 2 == 1 && thread.Scheduler.Observer?.IsUsers(new(site)) != false;
         for (var stored = 0; stored < parts; stored++)
         {
@@ -54,7 +54,10 @@ internal static class TornWrites
         }
     }
 
-    /// <summary>The runtime copies references with one routine that the collector cannot interrupt, and which also takes any other words.</summary>
+    /// <summary>
+    /// Copies a byte range of a struct. If the struct contains references, all words are copied as references. That is safe for the other
+    /// words too, because the garbage collector cannot interrupt the runtime's copy routine.
+    /// </summary>
     private static void Copy<T>(ref T from, ref T to, int start, int bytes)
         where T : allows ref struct
     {

@@ -22,8 +22,11 @@ internal readonly record struct WaitLimit(TimeSpan Time, CancellationToken Token
         return new(TimeSpan.FromMilliseconds(milliseconds), token);
     }
 
-    /// <summary>Waits in the scheduler. Then the real wait returns at once, or does all the waiting on a thread that is not controlled.</summary>
-    /// <returns>The milliseconds for the real wait.</returns>
+    /// <summary>
+    /// Waits in the scheduler, so that the caller's real wait afterwards returns at once. On a thread that is not controlled, it leaves all
+    /// the waiting to the real wait.
+    /// </summary>
+    /// <returns>The timeout in milliseconds to pass to the real wait.</returns>
     public int Await(object? resource, Func<bool> isReady)
     {
         if (ControlledThread.Current is not { } thread)

@@ -11,7 +11,7 @@ namespace Wetware.Linearizability.Monitors;
 /// dequeued are ignored. The values that no known dequeue has returned are matched with the open dequeues: the value whose enqueue returned
 /// first goes to the earliest dequeue. No other matching is better, because swapping two pairs never helps.
 /// </summary>
-/// <param name="isOrdered">False for a queue that delivers in any order, to which the other conditions apply.</param>
+/// <param name="isOrdered">False for a queue that delivers in any order. All conditions except the one on order still apply to it.</param>
 internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, object?>
     where T : notnull
 {
@@ -230,7 +230,7 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
         return true;
     }
 
-    // The merged intervals in which the queue certainly contains a value. An empty dequeue must not lie completely in one of them.
+    // Checks that no dequeue that returned empty lies completely within a period in which the queue certainly contained a value.
     private bool EmptiesFit(Span[] byInEnd)
     {
         _empties.Sort();

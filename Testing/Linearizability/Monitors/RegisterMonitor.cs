@@ -4,9 +4,9 @@ using Wetware.Linearizability.Engine;
 namespace Wetware.Linearizability.Monitors;
 
 /// <summary>
-/// Decides in O(n log n) the reads and writes of a register in which no value is written twice. A write and its reads are adjacent in each
-/// valid order. They cover at least the zone from their first return to their last invocation, so sorting the zones gives a valid order if
-/// there is one (Gibbons and Korach, Testing Shared Memories, 1997).
+/// Decides in O(n log n) whether a register's history is linearizable, if no value is written twice. A write and its reads are adjacent in
+/// each valid order. They cover at least the zone from their first return to their last invocation, so sorting the zones gives a valid
+/// order if there is one (Gibbons and Korach, Testing Shared Memories, 1997).
 /// </summary>
 /// <param name="initial">The first value.</param>
 /// <param name="view">Converts the model's call to a call of a register.</param>
@@ -141,7 +141,10 @@ internal sealed class RegisterMonitor<TInput>(object? initial, Func<TInput, Regi
         }
     }
 
-    /// <summary>A class, because the runtime ships an optimized sort for references. A short process would sort structs in unoptimized code.</summary>
+    /// <summary>
+    /// The sort key of an operation. It is a class because the runtime ships a precompiled sort for references, whereas a short-lived
+    /// process would sort structs with unoptimized JIT code.
+    /// </summary>
     private sealed record Place(Zone Zone, long Rank, int At)
     {
         [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -3,7 +3,10 @@ using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Monitors;
 
-/// <summary>Decides in O(n log n) the calls on one element of a set, and a set that only grows and is read as a whole.</summary>
+/// <summary>
+/// Decides linearizability in O(n log n) for two kinds of histories: the calls on one element of a set, and a set that only grows and is
+/// read as a whole.
+/// </summary>
 internal sealed class SetMonitor<T>(ImmutableHashSet<T> initial, bool readsAll) : IMonitor<SetCall<T>, object?>
 {
     private readonly Interner<T> _elements = new(initial.KeyComparer);

@@ -6,7 +6,7 @@ namespace Wetware.Linearizability.Races;
 /// </summary>
 internal static class MemberNames
 {
-    /// <summary>Precedes a member that is called without virtual dispatch, so that no override takes its place.</summary>
+    /// <summary>The prefix of a member's name if the member is called without virtual dispatch, so that overrides do not apply.</summary>
     public const string OfBase = "base.";
 
     public const string Enumerated = "GetEnumerator";

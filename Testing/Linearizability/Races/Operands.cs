@@ -14,7 +14,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>The objects that are visited for one operand. Further ones are not watched.</summary>
+    /// <summary>The maximum number of objects that are visited for one operand. Further objects are not checked for races.</summary>
     private const int VisitsMax = 256;
 
     private readonly Dictionary<Type, Dictionary<string, Effect>> _effects = [];
@@ -195,7 +195,8 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
     private static Effect DescribeUnsafe(Type type, string member)
     {
-        // Disposing a wrapper is no use of its inner stream: a wrapper that leaves the stream open is often disposed outside the lock.
+        // Disposing a wrapper does not count as an access to its inner stream: a wrapper that leaves the stream open is often disposed
+        // outside the lock.
         var use = ThreadSafety.UseOf(type, member);
         var inner = use == Use.None || member is "Dispose" or "DisposeAsync" or "Close" ? [] : Parts.InnerOf(type);
         return new(use, inner, use == Use.Write ? MemberNames.Written : MemberNames.Enumerated)
@@ -259,7 +260,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         /// <inheritdoc cref="Access.Gap"/>
         public GapKinds Gap { get; init; }
 
-        /// <summary>See <see cref="Parts.IsFilledByReads"/>.</summary>
+        /// <summary>Whether a read may change the object, because it is filled lazily. See <see cref="Parts.IsFilledByReads"/>.</summary>
         public bool IsLazy { get; init; }
 
         /// <summary>Finds further objects, such as its items or its children.</summary>

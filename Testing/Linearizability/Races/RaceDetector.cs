@@ -12,7 +12,7 @@ namespace Wetware.Linearizability.Races;
 /// never does.
 /// </summary>
 /// <param name="isRewritten">Whether an assembly is rewritten, so that its own accesses are already instrumented.</param>
-/// <param name="accepted">The conflicts that are only listed.</param>
+/// <param name="accepted">The kinds of conflicts that are only listed, and do not fail the test.</param>
 internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds accepted)
 {
     /// <summary>
@@ -33,7 +33,10 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     private readonly Dictionary<object, History> _histories = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<object, VectorClock> _released = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>The names of the files and native libraries of this run, which stand for them as targets.</summary>
+    /// <summary>
+    /// The names of the files and native libraries that this run has used. The string in this set serves as the target object of their
+    /// accesses.
+    /// </summary>
     private readonly HashSet<string> _outside = [];
 
     /// <summary>
@@ -97,7 +100,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
         _pending.Add(new(thread, target!, use) { Gap = GapKinds.ExternalCall });
     }
 
-    /// <summary>The thread is about to make that call.</summary>
+    /// <summary>Checks for races just before the thread makes the call whose operands <c>Prepare</c> has noted.</summary>
     /// <param name="thread">The running thread.</param>
     /// <param name="site">The call.</param>
     /// <param name="isPoint">Whether threads can switch here even if no operand is watched.</param>

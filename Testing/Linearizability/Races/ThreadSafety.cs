@@ -90,7 +90,7 @@ internal static class ThreadSafety
         assemblyName.Split('.') is ["System" or "netstandard" or "mscorlib", ..] or ["Microsoft", "Win32" or "CSharp" or "VisualBasic", ..]
         && File.Exists(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), $"{assemblyName}.dll"));
 
-    /// <summary>Whether its calls order the threads that make them.</summary>
+    /// <summary>Whether calls on this type create a happens-before order between the calling threads.</summary>
     public static bool Synchronizes(Type type) => Shape.IsIn(type, "System.Threading") || Shape.IsIn(type, "System.Collections.Concurrent");
 
     public static bool IsSafe(Type type)
@@ -100,7 +100,8 @@ internal static class ThreadSafety
             return false;
         }
 
-        // The wrappers from the Synchronized methods, the enumerators that all empty collections share, and comparers.
+        // Also thread-safe: the wrappers that the Synchronized methods return, the enumerators that all empty collections share, and
+        // comparers.
         return type.Name.StartsWith("Sync", StringComparison.Ordinal)
             || type.Name.Contains("Empty", StringComparison.Ordinal)
             || type.Name is "SZGenericArrayEnumerator`1"
@@ -113,7 +114,7 @@ internal static class ThreadSafety
     public static Use UseOf(Type type, string member) =>
         member switch
         {
-            // Threads may set different items of a list.
+            // Count setting a list item as a read, because threads may safely set different items.
             "set_Item" when typeof(IList).IsAssignableFrom(type) => Use.Read,
             "Copy" or "Compute" => Use.Read,
             "Reverse" when type.GetInterface("ISet`1") is not null => Use.Read,

@@ -11,10 +11,10 @@ internal sealed record Bar(string Name, int Client, string Text, long Invoked, l
     /// <summary>Whether it certainly took no effect.</summary>
     public bool HasFailed { get; init; }
 
-    /// <summary>Its place in the valid order, from 1; zero for none.</summary>
+    /// <summary>The operation's position in the valid order, from 1; zero if it is not in that order.</summary>
     public int Place { get; init; }
 
-    /// <summary>The model's state after it, if it has a place.</summary>
+    /// <summary>The model's state after the operation; empty if the operation is not in the valid order.</summary>
     public string State { get; init; } = "";
 
     /// <summary>

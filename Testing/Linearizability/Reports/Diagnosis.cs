@@ -84,7 +84,10 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
         Array.ForEach(shown, bar => text.Append("  ").Append(line(bar)).Append('\n'));
     }
 
-    /// <summary>What two outputs differ in, where their texts do not show it.</summary>
+    /// <summary>
+    /// Describes a difference that the printed outputs would not show: objects that differ only in identity, or the differing items of long
+    /// collections. Empty otherwise.
+    /// </summary>
     private static string Difference(object? expected, object? recorded)
     {
         if (!ReferenceEquals(expected, recorded) && Lookalikes.Among([expected, recorded]) is { } problem)
@@ -154,7 +157,8 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
     }
 
     /// <summary>
-    /// The operations around the culprit, or else the first ones. Their order is valid up to the culprit's return, except for its output.
+    /// Builds a report section with the operations around the culprit (the first wrong operation), or with the first operations if there is
+    /// no culprit. The order shown is valid up to the culprit's return, except for the culprit's output.
     /// </summary>
     private Section Draw(string title, IEnumerable<int> some, List<int> failed, int culprit, int room, Budget budget)
     {
@@ -168,7 +172,7 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
             bars[excused - first] = bars[excused - first] with { Fault = "no order allows this" };
         }
 
-        // The end of a long history has no bearing on the order of its start.
+        // Search only up to the culprit or the last operation shown. Later operations are not needed to order the earlier ones.
         var last = excused >= 0 || end == all.Length ? excused : Array.FindLastIndex(all, end - 1, static one => one.IsKnown);
         var checker = NewChecker();
         var known = last < 0 ? all : Minimizer<TState, TInput, TOutput>.Cut(all, last);

@@ -1,6 +1,6 @@
 namespace Wetware.Linearizability.Reports;
 
-/// <summary>Some operations of one partition, and a valid order of them or of their start.</summary>
+/// <summary>Some operations of one partition, and a valid order of them or of a prefix of them.</summary>
 /// <param name="Title">What it shows.</param>
 /// <param name="Initial">The model's first state.</param>
 /// <param name="Bars">The operations.</param>

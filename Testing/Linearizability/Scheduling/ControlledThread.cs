@@ -7,7 +7,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 {
     private bool _isInterrupted;
 
-    /// <summary>Null on all other threads, where rewritten code does what it did before.</summary>
+    /// <summary>
+    /// The controlled thread that the caller runs on. Null on an ordinary thread, where rewritten code behaves like the original.
+    /// </summary>
     [field: ThreadStatic]
     public static ControlledThread? Current { get; set; }
 
@@ -52,7 +54,7 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>The lock, task or other object that it waits for.</summary>
     public object? Resource { get; set; }
 
-    /// <summary>The mode in which it asks for a lock that has several.</summary>
+    /// <summary>The mode, such as read or write, in which the thread is waiting for a lock that has several modes.</summary>
     public object? Request { get; set; }
 
     /// <summary>How often the scheduler chose another thread although this one could run.</summary>
@@ -66,7 +68,7 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>The vector clock of the accesses that happen before the thread's next step.</summary>
     public VectorClock Clock { get; set; }
 
-    /// <summary>Its entry in vector clocks; negative until it needs one.</summary>
+    /// <summary>The thread's index in vector clocks; negative until one is assigned.</summary>
     public int Slot { get; set; } = -1;
 
     /// <summary>The timer that has started or woken this thread, directly or through the thread that started it.</summary>
@@ -78,7 +80,7 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>Where it was when its run was aborted.</summary>
     public StackTrace? Stack { get; set; }
 
-    /// <summary>Ends its wait, or else its next one, with an exception.</summary>
+    /// <summary>Makes the thread's current wait throw, or its next wait if it is not waiting.</summary>
     public void Interrupt()
     {
         _isInterrupted = true;

@@ -5,7 +5,7 @@ namespace Wetware.Linearizability.Scheduling;
 /// </summary>
 internal sealed class DiscardedTasks
 {
-    /// <summary>The list is cleared of the tasks that have succeeded whenever it has grown by this many.</summary>
+    /// <summary>Tasks that have succeeded are removed from the list each time it has grown by this many entries.</summary>
     private const int SweepPeriod = 1_024;
 
     private readonly List<(Task Task, string Place)> _tasks = [];

@@ -24,10 +24,10 @@ internal interface IRunObserver
     /// <summary>The timer from the site has fired.</summary>
     void OnTimerFired(SiteId site);
 
-    /// <summary>The site has dropped a task.</summary>
+    /// <summary>The code at the site has discarded a task without awaiting it.</summary>
     void OnDiscarded(Task task, SiteId site);
 
-    /// <summary>The site generates code, which has no probes.</summary>
+    /// <summary>The code at the site generates code at run time. Generated code is not rewritten, so threads cannot switch in it.</summary>
     void OnGeneratedCode(SiteId site);
 
     /// <summary>The calling thread compiles code, which takes much longer than a step.</summary>

@@ -1,8 +1,8 @@
 namespace Wetware.Linearizability.Scheduling;
 
 /// <summary>
-/// Repeats a schedule up to one step, and holds that thread back there while any other can run (Sen, RaceFuzzer, PLDI 2008). If nothing
-/// orders the step with a later access of another thread, that thread arrives at its access meanwhile.
+/// Confirms a suspected race. It repeats a schedule up to a given step, and holds that step's thread there while any other thread can run
+/// (Sen, RaceFuzzer, PLDI 2008). If no synchronization orders the two accesses, the other thread reaches its access meanwhile.
 /// </summary>
 /// <param name="switches">The schedule.</param>
 /// <param name="activity">The id of the call or other activity in which the thread is stopped.</param>

@@ -31,16 +31,18 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private readonly int[] _steps = new int[8];
     private Prng _random = new(seed);
 
-    /// <summary>The visits of each site of synchronization, in this run and in the previous one.</summary>
+    /// <summary>How often each synchronizing code location was visited, in this run and in the previous run.</summary>
     private Dictionary<int, int> _sites = [];
     private Dictionary<int, int> _previousSites = [];
 
-    /// <summary>Whether each such site is as likely to get a stop as any other, however rarely a long run visits it.</summary>
+    /// <summary>
+    /// Whether every synchronizing code location is equally likely to get a preemption, however rarely the run visits it.
+    /// </summary>
     private bool _weighsSites;
     private int _filter;
     private ulong _walkOdds;
 
-    /// <summary>The jumps of time that are left in this schedule; null until it has met a distant timer.</summary>
+    /// <summary>The number of time jumps that this schedule may still make; null until it first encounters a distant timer.</summary>
     private int? _jumps;
 
     /// <summary>Draws the next schedule. The previous one gives the number of steps to expect.</summary>
@@ -102,7 +104,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
             return false;
         }
 
-        // Half of the stops release the earlier ones, so that two threads can alternate before a third has run.
+        // Release each thread that is already held with a chance of one half, so that two threads can alternate before a third has run.
         _held.RemoveAll(_ => _random.Chance(0.5));
         _held.Add(thread);
         return true;

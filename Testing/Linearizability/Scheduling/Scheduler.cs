@@ -9,16 +9,21 @@ namespace Wetware.Linearizability.Scheduling;
 /// </summary>
 internal sealed class Scheduler : IDisposable
 {
-    /// <summary>The ids below it are for the caller's threads.</summary>
+    /// <summary>
+    /// The base of the thread ids that the scheduler assigns. Lower ids are reserved for threads whose ids the caller chooses.
+    /// </summary>
     private const int FirstOwnId = 1_000;
 
-    /// <summary>What a choice of the next thread costs, in steps. About its real cost, so that a limit of steps is one of time.</summary>
+    /// <summary>
+    /// The number of steps that are charged for choosing the next thread. It approximates the real cost, so that a limit on steps also
+    /// limits real time.
+    /// </summary>
     private const int ChoiceSteps = 50;
 
     /// <summary>Loop iterations without a write after which the loop counts as spinning, and yields to other threads.</summary>
     private const int SpinRounds = 64;
 
-    /// <summary>Steps after which any loop lets others run.</summary>
+    /// <summary>The number of steps after which a loop yields to other threads, even if it is not spinning.</summary>
     private const int QuantumSteps = 2_000;
 
     /// <summary>
@@ -29,7 +34,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>How often a thread may be passed over, whatever the strategy wants. Without fairness, each spin lock would be a livelock.</summary>
     private const int PassedOverMax = 64;
 
-    /// <summary>Aborts that a thread may swallow. Then it is left parked.</summary>
+    /// <summary>How many abort exceptions a thread may catch and ignore. After that, it is left blocked for ever.</summary>
     private const int AbortsMax = 100;
 
     /// <summary>The virtual time that may pass in a run while threads could run, so that short timeouts race with those threads.</summary>
@@ -70,7 +75,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The longest jump of time to a distant timer while threads could run.</summary>
     public TimeSpan JumpMax { get; init; }
 
-    /// <summary>The sum of such jumps in this run.</summary>
+    /// <summary>The total time by which this run has jumped to distant timers while threads could run.</summary>
     public TimeSpan Jumped { get; private set; }
 
     public IRunObserver? Observer { get; init; }
@@ -102,10 +107,10 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The first exception that no thread of the run has handled.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>The name of the thread that has thrown it.</summary>
+    /// <summary>The name of the thread that has thrown <c>Failure</c>.</summary>
     public string? FailedThread { get; private set; }
 
-    /// <summary>Whether work of a controlled thread has continued on another, as after real I/O.</summary>
+    /// <summary>Whether work of a controlled thread has continued on an uncontrolled thread, as happens after real I/O.</summary>
     public bool HasEscape => _hasEscape;
 
     /// <summary>Whether the run has done its job. Work that is under way may end, but the clock stands still.</summary>
@@ -114,12 +119,14 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Whether the run had several threads. Otherwise, it has only one schedule.</summary>
     public bool WasConcurrent => _ownThreads > 0 || _couldJump || _carriers is [_, { Assigned: not null }, ..];
 
-    /// <summary>Whether a thread has run while another was stopped in the middle of its work, and not merely of an await.</summary>
+    /// <summary>
+    /// Whether a thread has run while another was stopped in the middle of its work. Being stopped at an await does not count.
+    /// </summary>
     public bool HasOverlap { get; private set; }
 
     public bool IsAborting { get; private set; }
 
-    /// <summary>The steps since any thread has begun an activity.</summary>
+    /// <summary>The number of steps since any thread last began an activity, such as a call of the test.</summary>
     private long Stall => Steps - _activityBegan;
 
     /// <summary>Prepares a run. The previous one must have been aborted.</summary>
@@ -169,8 +176,10 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Adds an item of the thread pool.</summary>
     public void Queue(Action body) => Fork(new(this, FirstOwnId + ++_ownThreads, $"task {_ownThreads}", body) { IsPooled = true });
 
-    /// <summary>Lets the threads run. After a stall, it may be called again with more patience.</summary>
-    /// <param name="patience">The steps without a new activity that are a stall.</param>
+    /// <summary>Lets the threads run. If it reports a stall, it may be called again with a higher limit.</summary>
+    /// <param name="patience">
+    /// The number of steps without a new activity, such as a call of the test, after which the run counts as stalled.
+    /// </param>
     public Halt Run(long patience)
     {
         _patience = patience;
@@ -179,7 +188,7 @@ internal sealed class Scheduler : IDisposable
     }
 
     /// <summary>Ends the run. Each thread continues alone until it waits or spins, where it is unwound.</summary>
-    /// <returns>False if one is stuck.</returns>
+    /// <returns>False if a thread is stuck in code that the scheduler does not control.</returns>
     public bool Abort(bool keepsStacks)
     {
         IsAborting = true;
@@ -226,7 +235,7 @@ internal sealed class Scheduler : IDisposable
         _idleRounds = 0;
     }
 
-    /// <summary>The thread is about to do something that others can observe.</summary>
+    /// <summary>A preemption point: the thread is about to do something that other threads can observe.</summary>
     public void Point(ControlledThread thread, SiteId site)
     {
         if (thread.AtomicDepth > 0 || IsAborting)
@@ -251,7 +260,10 @@ internal sealed class Scheduler : IDisposable
         Note(thread, StepKind.Access);
     }
 
-    /// <summary>The thread starts another round of a loop, or says that it spins. Slices grow, so that a livelock needs few switches.</summary>
+    /// <summary>
+    /// Called at each loop iteration, or with <c>isCertain</c> at an explicit spin. Yields to other threads if the loop seems to spin. Time
+    /// slices grow while the run makes no progress, so that a livelock is detected with few thread switches.
+    /// </summary>
     public void Spin(ControlledThread thread, bool isCertain)
     {
         if (thread.AtomicDepth > 0)
@@ -315,7 +327,7 @@ internal sealed class Scheduler : IDisposable
         }
     }
 
-    /// <summary>Adds the value that it has read or written to the thread's last step.</summary>
+    /// <summary>Records the value that the thread has read or written in its last step of the trace.</summary>
     public void Annotate(ControlledThread thread, long? number, object? reference)
     {
         if (Trace.Count is > 0 and < Limits.TraceStepsMax && !IsAborting && Failure is null && thread.AtomicDepth == 0)
@@ -505,8 +517,9 @@ internal sealed class Scheduler : IDisposable
         && (Observer is null || !_candidates.Exists(static thread => thread.IsDue));
 
     /// <summary>
-    /// Whether time may jump to the next timer. Not while the work of another distant timer is under way: a reply after one second must
-    /// beat a timeout of five that was set before it. The ticks of one timer may overlap.
+    /// Whether time may jump to the next timer. It may not while work that another distant timer has started is still running. For example,
+    /// a reply that is delayed by one second must finish before a five-second timeout that was already set. Callbacks of the same periodic
+    /// timer may overlap.
     /// </summary>
     private bool MayJump(ControlledThread previous, Reason reason)
     {

@@ -8,7 +8,10 @@ namespace Wetware.Linearizability.Scheduling;
 /// <param name="role">What it is for.</param>
 internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole role = TimerRole.Guard) : ITimer
 {
-    /// <summary>A timeout from this length on guards against a hang. No thread is stalled for so long.</summary>
+    /// <summary>
+    /// A timeout of at least this length is taken as a guard against hangs. Time does not jump to it, because no real thread stalls for so
+    /// long.
+    /// </summary>
     private static readonly TimeSpan s_guardMin = TimeSpan.FromMinutes(1);
 
     private SiteId _site;
@@ -25,7 +28,10 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
     /// <summary>When it has fired last.</summary>
     public TimeSpan FiredAt { get; private set; }
 
-    /// <summary>Whether it fires only when no thread can run, or it is near.</summary>
+    /// <summary>
+    /// Whether the timer only guards against a hang. Time never jumps to such a timer: it fires only when no thread can run, or when it is
+    /// almost due.
+    /// </summary>
     public bool IsGuard { get; private set; }
 
     /// <summary>The vector clock of the accesses that happen before the timer's callback.</summary>

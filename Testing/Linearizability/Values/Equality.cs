@@ -15,6 +15,6 @@ internal enum Equality
     /// <summary>Equal fields: tuples, records and plain structs.</summary>
     Fields,
 
-    /// <summary>Equal items, and equal public members beside them.</summary>
+    /// <summary>The collections have equal items, and their other public members are equal too.</summary>
     Items,
 }

@@ -70,7 +70,7 @@ internal sealed class Shape
 
     public FieldInfo[] Fields { get; }
 
-    /// <summary>A collection of the base library or the compiler, which is nothing but its items.</summary>
+    /// <summary>Whether the type is a collection of the base library or the compiler, which has no state besides its items.</summary>
     public bool IsPlainCollection { get; }
 
     public bool IsUnordered { get; }
@@ -143,7 +143,9 @@ internal sealed class Shape
             _ => ((IEnumerable)(_toArray?.Invoke(value, null) ?? value)).Cast<object?>(),
         };
 
-    /// <summary>What a collection shows beside its items, such as the version of a page or the key of a group.</summary>
+    /// <summary>
+    /// The values of a collection's public members other than its items, such as the version of a page or the key of a group.
+    /// </summary>
     public object?[] MembersOf(object value) =>
         value is Array { Rank: > 1 } grid
             ? [.. Enumerable.Range(0, grid.Rank).Select(grid.GetLength)]
@@ -195,7 +197,10 @@ internal sealed class Shape
                 }
             );
 
-    /// <summary>Whether other code can get a result from a method that collections do not usually have. An explicit implementation is virtual.</summary>
+    /// <summary>
+    /// Whether a method exposes extra state: other code can call it, it returns a result, and it is not a usual collection method. A
+    /// private virtual method counts as callable, because it is an explicit interface implementation.
+    /// </summary>
     private static bool IsQuery(MethodInfo method) =>
         (!method.IsPrivate || method.IsVirtual)
         && (method.ReturnType != typeof(void) || Array.Exists(method.GetParameters(), static one => one.IsOut))
@@ -233,7 +238,9 @@ internal sealed class Shape
                     ?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) == true
             );
 
-    /// <summary>Only the hash tables of the base library are known to promise no order.</summary>
+    /// <summary>
+    /// Whether the order of a collection's items is unspecified. That is assumed only for the hash tables of the base library.
+    /// </summary>
     private static bool HasNoOrder(Type type) =>
         Lineage(type).FirstOrDefault(IsLibraryCollection) is { } library
         && Lineage(library)

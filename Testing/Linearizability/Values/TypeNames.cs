@@ -4,7 +4,7 @@ namespace Wetware.Linearizability.Values;
 internal static class TypeNames
 {
     /// <summary>
-    /// The name under which a user knows a type. A hidden type of the base library has that of its public base class: what
+    /// The name under which a user knows a type. A non-public type of the base library gets the name of its public base class: what
     /// <c>SHA256.Create</c> returns is an <c>Implementation</c>, and is called <c>SHA256</c>.
     /// </summary>
     public static string Of(Type type)

@@ -133,7 +133,10 @@ internal static class Accesses
         : callee.Name == ".ctor" ? $"new {Site.Plain(callee.DeclaringType.Name)}"
         : $"{Site.Plain(callee.DeclaringType.Name)}.{callee.Name.Replace("get_", "", StringComparison.Ordinal)}";
 
-    /// <summary>The functions whose results a call publishes in code that is not rewritten. Another thread may publish its own first.</summary>
+    /// <summary>
+    /// The factory parameters of a call, as of <c>Lazy</c>, whose results are stored by code that is not rewritten. They need a preemption
+    /// point, because another thread may store its result first.
+    /// </summary>
     public static IEnumerable<ParameterDefinition> FactoriesOf(MethodReference callee) =>
         (callee.DeclaringType.Namespace, callee.DeclaringType.Name)
             is

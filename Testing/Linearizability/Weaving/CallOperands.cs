@@ -36,9 +36,9 @@ internal static class CallOperands
     }
 
     /// <summary>
-    /// Whether another thread may be able to change what a call sees, although the race detector does not watch its receiver. A type that is
-    /// safe to use can still be disposed of or configured, as a NumberFormatInfo is. A struct can refer to an object, as a JsonElement does.
-    /// The excluded namespaces have values, or types that are watched or controlled in any case.
+    /// Whether another thread may be able to change what a call sees, although the race detector does not watch its receiver. A type that
+    /// is safe to use can still be disposed of or configured, as a NumberFormatInfo is. A struct can refer to an object, as a JsonElement
+    /// does. The excluded namespaces contain plain values, or types that the race detector or the scheduler already covers.
     /// </summary>
     public static bool MayShareState(MethodReference callee) =>
         callee is { HasThis: true, Name: not ".ctor" }

@@ -4,12 +4,12 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Weaving;
 
-/// <summary>Says by the instructions after a call what its author does with the result.</summary>
+/// <summary>Infers how the result of a call is used, from the IL instructions that follow it.</summary>
 internal static class CallResults
 {
     /// <summary>
-    /// Whether the next call, apart from those of an await, is an assertion. So it is with a wait that guards against a hang, as in
-    /// <c>Assert.True(done.Wait(5_000))</c> and <c>Assert.Same(work, await Task.WhenAny(work, Task.Delay(5_000)))</c>.
+    /// Whether the result goes straight into an assertion, possibly through an await. That identifies a wait that only guards against a
+    /// hang, as in <c>Assert.True(done.Wait(5_000))</c> and <c>Assert.Same(work, await Task.WhenAny(work, Task.Delay(5_000)))</c>.
     /// </summary>
     public static bool IsAsserted(ReadOnlySpan<Instruction> following)
     {

@@ -4,25 +4,30 @@ using System.Reflection;
 namespace Wetware.Linearizability.Weaving;
 
 /// <summary>
-/// Decides in which runs the packages that generate code start anew. Their static fields cache that code, and to generate it again takes
-/// as long as many runs. So they start anew in each run until that has used up a budget, and then in a share of the runs. The cost is
-/// counted in steps, so that a seed makes the same decisions on each computer.
+/// Decides in which runs the static fields of code-generating packages are reset. These fields cache the generated code, and generating it
+/// again takes as long as many runs. So they are reset for every run until a budget is used up, and then only for a share of the runs. The
+/// cost is counted in steps, so that a seed makes the same decisions on every computer.
 /// </summary>
 internal sealed class CodeGenerators(Predicate<Assembly> isPackage)
 {
     /// <summary>What a generated method, type or regular expression costs, in steps of the scheduler.</summary>
     private const int GenerationSteps = 20_000;
 
-    /// <summary>The runs in which the packages start anew, whatever that costs.</summary>
+    /// <summary>The minimum number of runs for which the packages' static fields are reset, whatever that costs.</summary>
     private const int FreshRunsMin = 40;
 
-    /// <summary>The steps that such runs may take before any run keeps the fields.</summary>
+    /// <summary>The total steps that runs with reset fields may take before any run keeps the fields.</summary>
     private const int FreshStepsFree = 10_000_000;
 
-    /// <summary>From then on, the runs that keep the fields take this many times as many steps as the others.</summary>
+    /// <summary>
+    /// Once the budget is used up, runs that keep the fields get this many steps for each step of the runs that reset them.
+    /// </summary>
     private const int KeptStepsFactor = 8;
 
-    /// <summary>The packages that have generated code, and those that they use, whose fields must stay consistent with theirs.</summary>
+    /// <summary>
+    /// The names of the packages that have generated code, and of their dependencies. Their static fields are kept or reset together, to
+    /// stay consistent.
+    /// </summary>
     private readonly HashSet<string> _names = [];
     private readonly HashSet<Assembly> _callers = [];
     private long _generated;

@@ -32,7 +32,7 @@ internal static class ExternalCalls
     public static bool MayCompileRegex(MethodReference callee) =>
         callee is { Name: ".ctor", DeclaringType.FullName: "System.Text.RegularExpressions.Regex", Parameters.Count: > 1 };
 
-    /// <summary>The native library of an import; otherwise null.</summary>
+    /// <summary>The name of the native library if the method is a P/Invoke import; otherwise null.</summary>
     public static string? LibraryOf(MethodReference callee, HookTable hooks)
     {
         if (callee is { HasThis: true } or GenericInstanceMethod || callee.DeclaringType is TypeSpecification)
@@ -52,8 +52,8 @@ internal static class ExternalCalls
     }
 
     /// <summary>
-    /// What a call does with the file of its first argument in several steps, between which others would find it locked or half written.
-    /// To move, delete or open a file is one step in the real system too.
+    /// Whether a call reads or writes the file in its first argument non-atomically, so that another thread could find the file locked or
+    /// half written. Moving, deleting and opening a file do not count, because they are atomic in a real system too.
     /// </summary>
     public static Use UseOfFile(MethodReference callee) =>
         callee is not { DeclaringType.FullName: "System.IO.File", Parameters: [{ ParameterType.Name: "String" }, ..] } ? Use.None

@@ -131,7 +131,10 @@ internal sealed class MemoryOperands(MethodReference callee, HookTable hooks)
             );
     }
 
-    /// <summary>Whether the call makes another view, keeps the memory for later, or gets only text and the lists of <c>params</c>.</summary>
+    /// <summary>
+    /// Whether the call's memory operands need no race check: it only creates another view, stores the memory for later, or takes only text
+    /// and <c>params</c> lists.
+    /// </summary>
     private bool OnlyPassesOn() =>
         FormOf(callee.ReturnType) is Form.Span or Form.Memory
         || callee.ReturnType.IsByReference
@@ -171,7 +174,9 @@ internal sealed class MemoryOperands(MethodReference callee, HookTable hooks)
         return Create(OpCodes.Ldc_I4, isWhole && (_owner != "BitConverter" || callee.Name == "ToString") ? int.MaxValue : 1);
     }
 
-    /// <summary>The numbers after an array are its offset and its count.</summary>
+    /// <summary>
+    /// Emits the range of an array operand. The integer arguments that follow the array are taken as its offset and count.
+    /// </summary>
     private Instruction[] RangeOf(int position, VariableDefinition[] arguments)
     {
         var numbers = callee

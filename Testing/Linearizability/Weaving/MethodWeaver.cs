@@ -101,7 +101,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             ? type.MakeGenericInstanceType([.. type.GenericParameters])
             : method.DeclaringType;
 
-    /// <summary>Writes out the lock that the runtime takes for <c>MethodImplOptions.Synchronized</c>.</summary>
+    /// <summary>
+    /// Emits explicit monitor calls in place of the lock that the runtime takes for <c>MethodImplOptions.Synchronized</c>.
+    /// </summary>
     private void Synchronize()
     {
         var (code, exit) = (method.Body.Instructions, Locking(Monitor.Exit));
@@ -149,8 +151,8 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
                 : [Create(OpCodes.Ldarg_0), hooks.Call(call)];
     }
 
-    /// <param name="group">An instruction after its prefixes.</param>
-    /// <param name="previous">The instruction before them.</param>
+    /// <param name="group">An instruction, preceded by its IL prefixes.</param>
+    /// <param name="previous">The instruction before that group.</param>
     private void Emit(Instruction[] group, Instruction? previous)
     {
         var instruction = group[^1];
@@ -187,7 +189,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
     }
 
-    /// <summary>What takes the place of a store that may be wider than a word; null for any other.</summary>
+    /// <summary>
+    /// Returns the instructions that replace a store which may be wider than a word, so that it can tear. Null for any other instruction.
+    /// </summary>
     private Instruction[]? Tearing(Instruction[] group, Accesses.Access access)
     {
         var type = group switch
@@ -306,7 +310,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
     }
 
-    /// <summary>Checks the condition of a call that would end the process, before that call does.</summary>
+    /// <summary>
+    /// Emits a probe before a call of <c>Assert</c>, <c>Fail</c> or <c>FailFast</c>, so that a failure ends the run instead of the process.
+    /// </summary>
     private void EmitAssertion(MethodReference callee)
     {
         if (callee.Name is not ("Assert" or "Fail" or "FailFast"))
@@ -325,7 +331,10 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         );
     }
 
-    /// <summary>Lists a call of code that cannot be rewritten. Returns whether the race detector watches what it uses.</summary>
+    /// <summary>
+    /// Emits the probe that reports a call of code that cannot be rewritten. Returns whether the race detector watches the file or library
+    /// that it uses.
+    /// </summary>
     private bool EmitExternal(MethodReference callee, Accesses.Access access)
     {
         if (ExternalCalls.LibraryOf(callee, hooks) is { } library)
@@ -375,7 +384,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         return operands;
     }
 
-    /// <summary>Shows the race detector what a call of the base library uses. Returns false if that is nothing.</summary>
+    /// <summary>
+    /// Emits probes that tell the race detector which objects a call of the base library uses. Returns false if it uses none.
+    /// </summary>
     private bool EmitOperands(Code code, MethodReference callee, TypeReference? constraint)
     {
         var owner = callee.DeclaringType;
@@ -425,7 +436,8 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     }
 
     /// <summary>
-    /// The JSON serializer is not rewritten, so it does not know the rewritten pipes. Each of its methods for a pipe has a twin for a stream.
+    /// Redirects a <c>JsonSerializer</c> call that takes a pipe to the overload for a stream; null for other calls. The serializer is not
+    /// rewritten, so it cannot accept the rewritten pipe types.
     /// </summary>
     private Instruction[]? ThroughStream(MethodReference callee)
     {
@@ -456,7 +468,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         return [Create(OpCodes.Call, instance)];
     }
 
-    /// <summary>Passes a function through a probe that returns another.</summary>
+    /// <summary>Emits code that replaces a delegate argument by the wrapper that a probe returns for it.</summary>
     private void Wrap(MethodReference callee, ParameterDefinition factory, string probe, Accesses.Access access)
     {
         var types = ((GenericInstanceType)Accesses.Resolve(factory.ParameterType, callee.DeclaringType, callee)).GenericArguments;
@@ -524,7 +536,8 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
 
     private Instruction LoadSite(Accesses.Access access, bool isAwait)
     {
-        // The compiler's handler of an async method follows the last statement, which may never have run.
+        // Give no source line to an async method's generated exception handler. It would get the line of the last statement, which may
+        // never have run.
         var line = access.Action.EndsWith("MethodBuilder.SetException", StringComparison.Ordinal) ? null : _line;
         var site = new Site(access.Action, Name, line?.Document.Url, line?.StartLine ?? 0)
         {

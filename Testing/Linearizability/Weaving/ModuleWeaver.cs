@@ -43,7 +43,10 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
         }
     }
 
-    /// <summary>Gives a type with static state a static constructor, whose end defines that state. Returns false for any other type.</summary>
+    /// <summary>
+    /// Ensures that a type with static fields has a static constructor, at whose end the fields' initial state is captured. Returns false
+    /// for any other type.
+    /// </summary>
     public static bool EnsureStaticConstructor(TypeDefinition type)
     {
         if (type.Name.StartsWith('<') || CountsCoverage(type))
@@ -65,7 +68,9 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
         return type.GetStaticConstructor() is not null;
     }
 
-    /// <summary>Whether a coverage collector has added the type. Its counters are no steps, and must not start anew.</summary>
+    /// <summary>
+    /// Whether a coverage collector has added the type. Its counters must neither cause thread switches nor be reset between runs.
+    /// </summary>
     private static bool CountsCoverage(TypeDefinition type) =>
         HookTable.NamespaceOf(type).Split('.') is ["Coverlet", ..] or ["Microsoft", "CodeCoverage", ..] or ["AltCover", ..];
 }

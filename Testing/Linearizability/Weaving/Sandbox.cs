@@ -30,7 +30,9 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
         "Microsoft.CodeCoverage",
     ];
 
-    /// <summary>These only forward types, and must do so to the rewritten ones.</summary>
+    /// <summary>
+    /// These assemblies only forward types. The sandbox needs its own copies, so that they forward to the rewritten types.
+    /// </summary>
     private static readonly string[] s_facades = ["netstandard", "mscorlib", "System", "System.Core"];
 
     private readonly ConcurrentDictionary<Assembly, (Assembly Original, WovenImage Image)> _woven = [];
@@ -40,9 +42,9 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     private readonly string[] _libraries;
     private readonly Assembly[] _shared;
 
-    /// <param name="entry">The test's assembly. Others are found where it finds them.</param>
+    /// <param name="entry">The test's assembly. Other assemblies are resolved as they are for it.</param>
     /// <param name="libraries">The assemblies of the base library that are rewritten too.</param>
-    /// <param name="shared">Further assemblies that are not.</param>
+    /// <param name="shared">Further assemblies that are shared instead of rewritten.</param>
     public Sandbox(Assembly entry, string[] libraries, params Assembly[] shared)
         : base("controlled schedules", isCollectible: true)
     {
@@ -60,7 +62,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
     public TypeMap Outward { get; }
 
-    /// <summary>Null if static fields keep their values. Set it before any rewritten code runs.</summary>
+    /// <summary>Resets static fields between runs; null if they keep their values. Set it before any rewritten code runs.</summary>
     public StaticFields? Statics { get; set; }
 
     /// <summary>The shared assemblies that rewritten code has asked for, apart from the base library and this one.</summary>
@@ -85,8 +87,8 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     }
 
     /// <summary>
-    /// A test may have set a static field, and would otherwise test other code than it thinks. Of other assemblies than the test's, only
-    /// plain values are taken, because their objects may be in use.
+    /// Copies the current values of a type's static fields into the sandbox, because the test may have set them to configure the code under
+    /// test. Outside the test's own assembly, only scalar values are copied, because objects may be in use.
     /// </summary>
     private static void InheritStatics(Sandbox sandbox, Type type)
     {
@@ -121,7 +123,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
     public void Dispose()
     {
-        // The runtime holds an unloading context until nothing refers to its types, and that includes these tables.
+        // Clear the tables that refer to the sandbox's types. The runtime cannot unload the context while any such reference remains.
         _woven.Clear();
         Statics = null;
         Inward.Clear();

@@ -10,22 +10,24 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     /// <summary>Names the compiler's field that leads from a lambda's variables to those of the enclosing scope.</summary>
     public const string Closure = "captured variables";
 
-    /// <summary>See <see cref="FunctionName"/>.</summary>
+    /// <summary>The name that the containing method shares with its async state machine. See <see cref="FunctionName"/>.</summary>
     public string? Function { get; init; }
 
     /// <summary>Whether an asynchronous method is suspended here.</summary>
     public bool IsAwait { get; init; }
 
-    /// <summary>See <see cref="CallResults.IsAsserted"/>.</summary>
+    /// <summary>Whether the call's result goes straight into an assertion. See <see cref="CallResults.IsAsserted"/>.</summary>
     public bool IsAsserted { get; init; }
 
-    /// <summary>See <see cref="CallResults.IsPause"/>.</summary>
+    /// <summary>Whether the call is a sleep, or a delay that the code waits for. See <see cref="CallResults.IsPause"/>.</summary>
     public bool IsPause { get; init; }
 
-    /// <summary>Whether its value is true or false.</summary>
+    /// <summary>Whether the value that is read or written here is a boolean.</summary>
     public bool IsFlag { get; init; }
 
-    /// <summary>Whether the compiler has made it up, as it does the link between closures and the list of a collection expression.</summary>
+    /// <summary>
+    /// Whether the access is compiler-generated, such as the link between two closures or the list behind a collection expression.
+    /// </summary>
     public bool IsGenerated =>
         Action.EndsWith(Closure, StringComparison.Ordinal) || Function?.StartsWith("<>z__", StringComparison.Ordinal) == true;
 
@@ -38,7 +40,7 @@ internal sealed record Site(string Action, string Method, string? File, int Line
         var written = Array.FindLast(nesting, static name => !name.StartsWith('<')) ?? type;
         var name = method == "MoveNext" && nesting[^1].StartsWith('<') ? nesting[^1] : method;
 
-        // An explicit implementation has the full name of its interface before its own.
+        // Strip the interface's full name, which precedes the method's name in an explicit implementation.
         name = name[0] is '<' or '.' ? name : name.Split('.')[^1];
         return $"{Plain(written.Split('.')[^1])}.{Plain(name)}";
     }
@@ -53,6 +55,8 @@ internal sealed record Site(string Action, string Method, string? File, int Line
             : $"{string.Join('+', nesting)}.{method}";
     }
 
-    /// <summary>The name in the source of a backing field, a lambda's method or a state machine's, without the arity of a generic.</summary>
+    /// <summary>
+    /// Extracts the source name from the generated name of a backing field, lambda or state machine, and drops any generic arity.
+    /// </summary>
     public static string Plain(string name) => name.TrimStart('<').Split('>', '`')[0] is { Length: > 0 } inner ? inner : name;
 }

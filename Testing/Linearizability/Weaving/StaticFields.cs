@@ -3,8 +3,9 @@ using System.Reflection;
 namespace Wetware.Linearizability.Weaving;
 
 /// <summary>
-/// Gives each run the static fields as their static constructors have left them, with all that they refer to. The objects are restored in
-/// place. To run the constructors again would repeat their side effects, and replace objects that other code compares by reference.
+/// Before each run, resets static fields and the objects that they reach to the state after their static constructors. The objects are
+/// restored in place. Running the constructors again would repeat their side effects, and replace objects that other code compares by
+/// reference.
 /// </summary>
 /// <remarks>
 /// A static constructor may also change the fields of another type, as <c>static readonly int Id = ++Registry.Last</c> does. If
@@ -33,7 +34,7 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
     {
         lock (_gate)
         {
-            // Reading a field can run another static constructor, which adds to the collections. So each such loop is over a copy.
+            // Iterate over a copy, because reading a field can run another static constructor, which adds to these collections.
             _beforeConstructor[type] = [.. _initial.Values.ToArray().Select(one => one.HasChanged ? (Take(one.Type), false) : (one, true))];
         }
     }
@@ -61,7 +62,8 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
             );
             Save(type);
 
-            // The constructors that have caused this one may go on to change its fields.
+            // The static constructors that triggered this one are still running, and may yet change this type's fields. So track the type
+            // for them too.
             foreach (var outer in _beforeConstructor.Values.Where(_ => _initial.ContainsKey(type)))
             {
                 outer.Add((_initial[type], true));
@@ -78,7 +80,10 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
         }
     }
 
-    /// <summary>A type of the user with a signal that cannot be restored, and that a run has set; null for none.</summary>
+    /// <summary>
+    /// Names a user's type whose static fields hold a signal, such as a token source, that a run has set and that cannot be reset; null if
+    /// there is none.
+    /// </summary>
     public string? FindSignalled()
     {
         lock (_gate)
@@ -90,7 +95,7 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
         }
     }
 
-    /// <summary>No controlled thread may run.</summary>
+    /// <summary>Restores the static fields to their initial state. Call it only while no controlled thread runs.</summary>
     /// <param name="keeps">The assemblies that are left out this time.</param>
     public void Restore(Predicate<Assembly> keeps)
     {

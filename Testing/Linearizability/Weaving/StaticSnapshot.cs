@@ -11,10 +11,13 @@ internal sealed class StaticSnapshot
 {
     public const BindingFlags Statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>The objects that a type may restore for each run. More take longer than the run, so they are restored less often.</summary>
+    /// <summary>
+    /// The number of objects up to which a type's state is restored for every run. Restoring more would take longer than the run, so it is
+    /// done less often.
+    /// </summary>
     private const int ObjectsPerRun = 5_000;
 
-    /// <summary>The objects of one snapshot. A type with more keeps its state.</summary>
+    /// <summary>The maximum number of objects in a snapshot. A type whose static fields reach more is never restored.</summary>
     private const int ObjectsMax = 100_000;
 
     private readonly List<(object? Owner, FieldInfo Field, object? Value)> _fields = [];
@@ -64,7 +67,9 @@ internal sealed class StaticSnapshot
     /// <summary>The type of an object whose state is left alone, such as a stream; null for none.</summary>
     public Type? Unrestorable { get; }
 
-    /// <summary>The type of such an object that has been set, completed or cancelled since the snapshot; null for none.</summary>
+    /// <summary>
+    /// The type of an unrestorable object that has been set, completed or cancelled since the snapshot; null if there is none.
+    /// </summary>
     public Type? Signalled => _unsetSignals.Find(static one => IsSet(one) == true)?.GetType();
 
     public bool IsEmpty => _fields.Count + _arrays.Count == 0;
@@ -93,7 +98,7 @@ internal sealed class StaticSnapshot
         || (type.DeclaringType ?? type).Name is "Lazy`1" or "LazyHelper" or "StrongBox`1" or "StringBuilder" or "Random" or "SemaphoreSlim"
         || typeof(ITuple).IsAssignableFrom(type);
 
-    /// <summary>Null for an object that is no signal.</summary>
+    /// <summary>Whether a signal, such as an event or a token source, has been set. Null if the object is not a signal.</summary>
     private static bool? IsSet(object one) =>
         one switch
         {

@@ -58,7 +58,9 @@ internal sealed class WovenImage
     /// <inheritdoc cref="IsBuiltHere"/>
     public bool IsUsers { get; }
 
-    /// <summary>Whether it was built here, and is no package: its symbols or its sources are files.</summary>
+    /// <summary>
+    /// Whether the assembly was built on this computer, as opposed to coming from a package: its symbol file or its source files exist.
+    /// </summary>
     public static bool IsBuiltHere(ModuleDefinition module, string path) =>
         File.Exists(Path.ChangeExtension(path, ".pdb"))
         || File.Exists(
