@@ -25,7 +25,7 @@ public static class BackupReplay
     /// </summary>
     /// <param name="backup">The path of a file from <c>ww backup</c>. It is not changed.</param>
     /// <param name="machine">The machine, as the new build registers it.</param>
-    /// <exception cref="BackupReplayException">The build fails or differs. It names the first such entry.</exception>
+    /// <exception cref="BackupReplayException">The build fails or differs. The exception names the first affected entry.</exception>
     /// <exception cref="WetwareException">The backup has no such machine.</exception>
     /// <exception cref="LogException">The file is not a backup, or is damaged.</exception>
     public static BackupReplaySummary Run(string backup, MachineRegistration machine)

@@ -8,6 +8,6 @@ public sealed class BackupReplayException : Exception
     internal BackupReplayException(LogIndex entry, string message, Exception? inner = null)
         : base(message, inner) => Entry = entry;
 
-    /// <summary>The first entry that differs or fails, or that of the snapshot which does not load.</summary>
+    /// <summary>The index of the first entry that differs or fails, or the snapshot's index if the snapshot does not load.</summary>
     public LogIndex Entry { get; }
 }

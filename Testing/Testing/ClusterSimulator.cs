@@ -9,7 +9,7 @@ namespace Wetware.Testing;
 /// </summary>
 public static class ClusterSimulator
 {
-    /// <summary>Why it cannot run on this platform or runtime; null if it can. Use it to skip a test.</summary>
+    /// <summary>Why the simulator cannot run on this platform or runtime; null if it can. Use it to skip a test.</summary>
     public static string? UnsupportedReason => PrivateRuntime.Obstacle;
 
     /// <summary>Runs a scenario with one seed after another. A failure is shrunk, repeated in a fresh process, and thrown.</summary>

@@ -14,13 +14,22 @@ public sealed record ClusterSimulatorOptions
     /// <summary>The number of seeds.</summary>
     public int Runs { get; init; } = 20;
 
-    /// <summary>The first seed; the others follow it. By default it is <c>WW_SEED</c>, or a new one.</summary>
+    /// <summary>
+    /// The seed of the first run. Later runs use the following numbers. By default, the environment variable <c>WW_SEED</c>, or else a
+    /// random number.
+    /// </summary>
     public ulong? Seed { get; init; }
 
-    /// <summary>Repeats only the shrunk run of a report. By default it is <c>WW_REPLAY</c>.</summary>
+    /// <summary>
+    /// The replay string from a failure report. If it is set, only that shrunk run is repeated. By default, the environment variable
+    /// <c>WW_REPLAY</c>.
+    /// </summary>
     public string? Replay { get; init; }
 
-    /// <summary>Becomes <see cref="SimulatedCluster.Argument"/>. The scenario runs in another process, so it can capture nothing.</summary>
+    /// <summary>
+    /// A text that the scenario receives as <see cref="SimulatedCluster.Argument"/>. The scenario runs in another process, so it cannot
+    /// capture variables.
+    /// </summary>
     public string Argument { get; init; } = "";
 
     /// <summary>The virtual time after which a run counts as hung.</summary>
@@ -32,7 +41,7 @@ public sealed record ClusterSimulatorOptions
     /// <summary>The real time that a thread can run or wait without returning to the scheduler.</summary>
     public TimeSpan Watchdog { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>The most runs that shrinking a failure takes.</summary>
+    /// <summary>The maximum number of runs that are spent on shrinking a failure.</summary>
     public int ShrinksMax { get; init; } = 100;
 
     /// <summary>The lowest level of the messages in the merged log.</summary>

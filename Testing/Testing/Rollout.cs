@@ -3,12 +3,12 @@ namespace Wetware.Testing;
 /// <summary>How <see cref="SimulatedCluster.DeployAsync"/> replaces each node. It waits for readiness between nodes.</summary>
 public enum Rollout
 {
-    /// <summary>It stops a node, and starts it with its disk.</summary>
+    /// <summary>Each node is stopped, and restarted with its existing disk.</summary>
     Restart,
 
-    /// <summary>It starts a new host, and then stops an old one for good.</summary>
+    /// <summary>A new host is started, and then an old one is stopped permanently.</summary>
     Surge,
 
-    /// <summary>It stops a node, and starts it with an empty disk.</summary>
+    /// <summary>Each node is stopped, and restarted with an empty disk.</summary>
     Wipe,
 }

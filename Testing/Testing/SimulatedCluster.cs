@@ -28,7 +28,7 @@ public sealed class SimulatedCluster
         Seed = seed;
     }
 
-    /// <summary>The seed. Draw settings from it that must stay the same while a failure shrinks.</summary>
+    /// <summary>The seed of this run. Derive random settings from it if they must stay the same while a failure is shrunk.</summary>
     public ulong Seed { get; }
 
     /// <summary>See <see cref="ClusterSimulatorOptions.Argument"/>.</summary>
@@ -43,17 +43,17 @@ public sealed class SimulatedCluster
     /// <summary>The hosts that run a node, or will again. Deployments change the list; this is a copy.</summary>
     public IReadOnlyList<SimulatedHost> Nodes => [.. _deployment.Nodes];
 
-    /// <summary>Their addresses, for clients.</summary>
+    /// <summary>The addresses of the nodes, for clients.</summary>
     public IReadOnlyList<string> Addresses => _deployment.Nodes.ConvertAll(Deployment.AddressOf);
 
-    /// <summary>The usual time of a packet; 0.25 ms by default.</summary>
+    /// <summary>The typical one-way latency of a packet; 0.25 ms by default.</summary>
     public TimeSpan Latency
     {
         get => _kernel.Network.Latency;
         set => _kernel.Network.Latency = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     }
 
-    /// <summary>Goes back to the parent process.</summary>
+    /// <summary>A text that is returned to the parent process with the run's result.</summary>
     internal string Output { get; set; } = "";
 
     internal IReadOnlyList<SimulatedHost> Hosts => _hosts;
@@ -161,7 +161,7 @@ public sealed class SimulatedCluster
     public Task<WetwareClient> ConnectAsync(WetwareClientOptions? options = null) =>
         WetwareClient.ConnectAsync(Addresses, options ?? _deployment.ClientOptions);
 
-    /// <summary>Waits until all nodes are ready. The run fails with their conditions if that takes three minutes.</summary>
+    /// <summary>Waits until all nodes are ready. The run fails with the nodes' health conditions if that takes three minutes.</summary>
     public Task WhenReadyAsync() => _deployment.WhenReadyAsync();
 
     /// <summary>Waits for a leader of group 1 that is not paused, and returns its host.</summary>
@@ -203,11 +203,11 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>
-    /// Generates faults, about one in three seconds, and applies them to all hosts that are not <see cref="SimulatedHost.IsSpared"/>. Returns
-    /// when all have ended and the nodes are ready.
+    /// Generates faults, about one every three seconds, and applies them to all hosts that are not <see cref="SimulatedHost.IsSpared"/>.
+    /// Returns when all have ended and the nodes are ready.
     /// </summary>
     /// <param name="duration">The time in which faults begin.</param>
-    /// <param name="kinds">What to draw from.</param>
+    /// <param name="kinds">The kinds of faults to choose from.</param>
     public Task InjectFaultsAsync(TimeSpan duration, SimulatedFaults kinds = SimulatedFaults.Infrastructure)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);

@@ -46,7 +46,10 @@ public sealed class SimulatedHost
     /// <summary>Whether its program has started and not ended. It may be paused.</summary>
     public bool IsRunning => Computer.Process is { HasEnded: false };
 
-    /// <summary>Whether <see cref="SimulatedCluster.InjectFaultsAsync"/> leaves it alone, as a mock may need. False by default.</summary>
+    /// <summary>
+    /// Whether <see cref="SimulatedCluster.InjectFaultsAsync"/> exempts this host from faults, which is useful for a mock service. False by
+    /// default.
+    /// </summary>
     public bool IsSpared { get; set; }
 
     /// <summary>The free space of its disk. Set it to fill the disk, or to make room.</summary>

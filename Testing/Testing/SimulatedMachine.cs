@@ -22,9 +22,9 @@ public sealed record SimulatedMachine<TInput, TOutput>(
     public int? FirstVersion { get; init; }
 
     /// <summary>
-    /// Whether all timers must end when commands do. If false, they may repeat for ever, every 10 ms or more slowly. By default, they may
-    /// repeat too, but timers that repeat without any effect count as a leak in two cases: if commands have left more than two, or if the
-    /// model has timers and all of its own have ended.
+    /// Whether all timers must eventually stop once no more commands arrive. If false, timers may repeat for ever, with a period of at
+    /// least 10 ms. By default (null), they may repeat too, but timers that repeat without any effect count as a leak in two cases: if
+    /// commands have left more than two such timers, or if the model has timers and all of the model's timers have ended.
     /// </summary>
     public bool? TimersMustEnd { get; init; }
 }

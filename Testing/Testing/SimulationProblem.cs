@@ -21,7 +21,9 @@ public enum SimulationProblem
     /// <summary>The simulated cluster breaks one of its own guarantees, and no fault of the state machine under test explains it.</summary>
     ClusterFailed,
 
-    /// <summary>Timers keep firing without a command: at once, every few milliseconds, or although they must end.</summary>
+    /// <summary>
+    /// Timers keep firing without any command: with no delay, every few milliseconds, or although the test requires them to stop.
+    /// </summary>
     EndlessTimer,
 
     /// <summary>The machine behaves differently from a recorded earlier build, or has another snapshot format, at the same version.</summary>

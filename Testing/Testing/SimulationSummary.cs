@@ -24,7 +24,7 @@ public sealed record SimulationSummary(ulong Seed)
     /// <summary>Nodes that crashed.</summary>
     public long Crashes { get; init; }
 
-    /// <summary>Snapshots with commands in them that a replica loaded.</summary>
+    /// <summary>The number of snapshots that replicas loaded, counting only those that include commands.</summary>
     public long SnapshotsLoaded { get; init; }
 
     /// <summary>Entries that changed the members.</summary>

@@ -12,19 +12,24 @@ public sealed record SimulatorOptions
     /// <summary>The number of scenarios. Each has its own cluster, calls and faults. 100 by default.</summary>
     public int Scenarios { get; init; } = 100;
 
-    /// <summary>The most concurrent clients of a scenario. 4 by default.</summary>
+    /// <summary>The maximum number of concurrent clients of a scenario. 4 by default.</summary>
     public int ClientsMax { get; init; } = 4;
 
-    /// <summary>The most calls of each client. 10 by default.</summary>
+    /// <summary>The maximum number of calls of each client. 10 by default.</summary>
     public int CallsMax { get; init; } = 10;
 
-    /// <summary>The most faults and operator actions of a scenario. Messages are also lost, repeated and delayed. 10 by default.</summary>
+    /// <summary>
+    /// The maximum number of faults and operator actions of a scenario. Messages are also lost, repeated and delayed. 10 by default.
+    /// </summary>
     public int FaultsMax { get; init; } = 10;
 
-    /// <summary>Decides everything. By default, the environment variable WW_SEED, or else a random number.</summary>
+    /// <summary>
+    /// The random seed, which determines all scenarios and their timing. By default, the environment variable WW_SEED, or else a random
+    /// number.
+    /// </summary>
     public ulong? Seed { get; init; }
 
-    /// <summary>The most scenarios that are tried to shrink a failure. 2,000 by default.</summary>
+    /// <summary>The maximum number of scenarios that are tried to shrink a failure. 2,000 by default.</summary>
     public int ShrinksMax { get; init; } = 2_000;
 
     /// <inheritdoc cref="FuzzOptions.ReportFolder"/>
@@ -39,7 +44,10 @@ public sealed record SimulatorOptions
     /// <summary>Recordings that this build must reproduce, as it must in a rolling upgrade and when it replays an old log.</summary>
     public IReadOnlyList<string> EarlierBuilds { get; init; } = [];
 
-    /// <summary>Whether this build may save other bytes than an earlier one at the same version. It must load the earlier ones anyway.</summary>
+    /// <summary>
+    /// Whether this build's snapshots may differ in their bytes from those of an earlier build at the same version. It must still be able
+    /// to load the earlier build's snapshots.
+    /// </summary>
     public bool AllowsOtherSnapshotBytes { get; init; }
 
     /// <summary>The budgets for the check of each history.</summary>

@@ -39,10 +39,10 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>The addresses for clients of the code under test.</summary>
     public IReadOnlyList<string> Addresses => [.. _nodes.Select(static node => node.Addresses[0].ToString())];
 
-    /// <summary>The options for such clients. They contain the namespace, which differs for each cluster.</summary>
+    /// <summary>The options for clients of the code under test. They contain the namespace, which differs for each cluster.</summary>
     public WetwareClientOptions ClientOptions { get; private set; } = WetwareClientOptions.Default with { Held = new() };
 
-    /// <summary>The session of a client. It continues through another node when its own stops.</summary>
+    /// <summary>The session of a client of the cluster. It fails over to another node when the connected node stops.</summary>
     public WetwareSession Session => _client!.Session;
 
     private IEnumerable<WetwareNode> Running => _nodes.Where((node, index) => !node.Completion.IsCompleted && !_pauses.ContainsKey(index));
@@ -78,8 +78,8 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until a node leads that is not paused and can reach a majority, and returns it.</summary>
-    /// <exception cref="WetwareException">None did within a minute.</exception>
+    /// <summary>Waits for a leader that is not paused and can reach a majority, and returns it.</summary>
+    /// <exception cref="WetwareException">There was no such leader within a minute.</exception>
     public async Task<WetwareNode> GetLeaderAsync(CancellationToken cancellationToken = default)
     {
         WetwareNode? leader = null;
@@ -137,7 +137,7 @@ public sealed class TestCluster : IAsyncDisposable
         await pause.Held.WaitAsync(s_patience, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Lets a paused node continue. Does nothing to any other.</summary>
+    /// <summary>Lets a paused node continue. Does nothing if the node is not paused.</summary>
     public void Resume(WetwareNode node) => Resume(IndexOf(node));
 
     /// <summary>

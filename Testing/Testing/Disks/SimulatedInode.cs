@@ -85,7 +85,7 @@ internal sealed class SimulatedInode(int sectorBytes)
         _durableLength = Length;
     }
 
-    /// <summary>Fails a sync: some sectors are written, and the kernel forgets that the others were not.</summary>
+    /// <summary>Simulates a failed sync: some dirty sectors are written, and the rest are marked clean without being written.</summary>
     public void FailSync(ref Prng prng)
     {
         foreach (var sector in _dirty)

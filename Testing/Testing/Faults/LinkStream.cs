@@ -7,7 +7,7 @@ namespace Wetware.Testing.Faults;
 /// </summary>
 internal sealed class LinkStream(TestNetwork network, int from, int to, Socket socket) : NetworkStream(socket, ownsSocket: true)
 {
-    // A source without a timer has no resources to release, and calls in progress still read its token.
+    // This source is never disposed: without a timer it has no resources to release, and calls in progress still read its token.
 #pragma warning disable CA2213
     private readonly CancellationTokenSource _closed = new();
 #pragma warning restore CA2213

@@ -12,7 +12,7 @@ internal sealed class Acceptance
     /// </summary>
     private readonly Dictionary<bool, string?> _refusals = [];
 
-    /// <summary>What was refused throughout, with an example; null if nothing was.</summary>
+    /// <summary>Says whether all commands or all queries were rejected, with an example; null if neither.</summary>
     public string? Problem
     {
         get

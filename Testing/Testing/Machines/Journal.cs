@@ -18,7 +18,7 @@ internal sealed class Journal(MachineRegistration registration, byte[][] queries
     /// </summary>
     private const int TicksMax = 12;
 
-    /// <summary>A timer beyond this many milliseconds, a hundred years, stands for never.</summary>
+    /// <summary>A timer that is more than this many milliseconds (a hundred years) away is treated as never firing.</summary>
     private const ulong HorizonMilliseconds = 100 * 365 * (ulong)TimeSpan.MillisecondsPerDay;
 
     private int _ticks;
@@ -53,7 +53,10 @@ internal sealed class Journal(MachineRegistration registration, byte[][] queries
 
     public bool IsNear(ulong due) => due > 0 && due < Steps[0].Entry.Time + HorizonMilliseconds;
 
-    /// <summary>Adds an entry at the time of the next timer, or of a model's if that is earlier. Returns false if it has added none.</summary>
+    /// <summary>
+    /// Appends a tick entry at the time of the machine's next timer, or of the model's next timer if that is earlier. Returns false if no
+    /// tick was added.
+    /// </summary>
     public bool TryTick(ulong modelDue = 0)
     {
         var due = new[] { Reference.NextDue, modelDue }.Where(IsNear).DefaultIfEmpty().Min();

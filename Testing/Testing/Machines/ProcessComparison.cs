@@ -105,7 +105,10 @@ internal sealed class ProcessComparison(MachineRegistration registration) : IDis
     private static Defect Blame(string cause, string difference, string remedy) =>
         Defect.Of(SimulationProblem.NondeterministicApply, $"the machine {cause} {difference}\n{remedy}");
 
-    /// <summary>How the first copy behaves, its snapshot in the middle of the log, and its last state. Null if no copy works.</summary>
+    /// <summary>
+    /// Runs the baseline copy, and returns its behaviour, its snapshot from the middle of the log, and its final state. Null if no
+    /// rewritten copy works.
+    /// </summary>
     private (Transcript, byte[], byte[])? Observe(Journal journal, INarrator narrator)
     {
         while (_processes.Length > 0 || _libraries.Count > 0)

@@ -18,7 +18,7 @@ internal sealed record Recording(int Format, bool HasStableSnapshots, List<Recor
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <exception cref="InvalidDataException">It is damaged, or no recording.</exception>
+    /// <exception cref="InvalidDataException">The file is damaged, or is not a recording.</exception>
     public static Recording Read(string path)
     {
         try

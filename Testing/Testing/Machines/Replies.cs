@@ -29,7 +29,7 @@ internal static class Replies
             var other => other.ToString(),
         };
 
-    /// <summary>Bytes for a report: as text if they are, and otherwise in hexadecimal.</summary>
+    /// <summary>Formats bytes for a report: as text if they are printable ASCII, and otherwise in hexadecimal.</summary>
     public static string Show(ReadOnlySpan<byte> bytes) =>
         bytes.ContainsAnyExceptInRange((byte)' ', (byte)'~')
             ? ValueText.Printable($"0x{Convert.ToHexString(bytes)}")

@@ -11,7 +11,7 @@ internal static class TimerCheck
     /// <summary>The number of ticks (entries that fire timers) over which the average period of timers is measured.</summary>
     private const int WindowTicks = 50;
 
-    /// <summary>Ticks after which timers count as endless.</summary>
+    /// <summary>The number of ticks after which timers that still fire count as endless.</summary>
     private const int TicksMax = 10_000;
 
     /// <summary>The shortest average period that a timer may keep for ever.</summary>

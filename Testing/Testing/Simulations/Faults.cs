@@ -336,8 +336,9 @@ internal sealed class Faults(Simulation world)
     }
 
     /// <summary>
-    /// Whether the group's leader has the latest term and a durable entry of it. Everything that a witness has from other leaders is older,
-    /// so the witness will vote for this leader after every power failure, provided that the leader's messages are on its disk.
+    /// Whether the group survives the permanent loss of this node. Its leader must have the latest term, and a durable entry of that term.
+    /// Everything that a witness has from other leaders is then older, so the witness votes for this leader after every power failure,
+    /// provided that the leader sends it only durable entries.
     /// </summary>
     private bool CanLose(SimNode node, int group)
     {

@@ -86,7 +86,7 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     }
 
     /// <summary>
-    /// A member sent a message. Checks that it votes once per term, and that a crash cannot remove the acknowledged entries.
+    /// Called when a member sends a message. Checks that it votes once per term, and that a crash cannot remove the acknowledged entries.
     /// </summary>
     public void Sent(SimMember member, in Message message)
     {
@@ -254,8 +254,8 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
         }
 
         var term = leader.TermAt(index);
-        // Counting replicas only commits entries of the leader's own term (Ongaro 2014, section 3.6.2). A former voter may report other
-        // entries.
+        // Counting replicas only commits entries of the leader's own term (Ongaro 2014, section 3.6.2). Skip the check if members change,
+        // because a former voter may report an older entry as committed.
         Require(
             hasMembershipChanges || term == leader.Raft.HardState.Term,
             $"leader {leader.Id} of term {leader.Raft.HardState.Term} commits {index} of term {term}"

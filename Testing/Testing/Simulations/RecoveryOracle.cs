@@ -18,7 +18,7 @@ internal sealed class RecoveryOracle : RuleOracle
     /// </summary>
     private const double TrialsPerKind = 4;
 
-    /// <summary>The lowest chance, so that long runs are still tried.</summary>
+    /// <summary>The minimum sampling probability, so that late moments of long runs are still sampled.</summary>
     private const double ChanceMin = 0.001;
 
     private readonly Simulation _world;

@@ -73,7 +73,10 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>The last vote that the node sent.</summary>
     public (Term Term, NodeId Candidate) LastVote { get; set; }
 
-    /// <summary>The term in which it last acknowledged entries since its start, and the highest of them.</summary>
+    /// <summary>
+    /// The latest term in which the member has acknowledged entries since its start, and the highest index that it acknowledged in that
+    /// term.
+    /// </summary>
     public (Term Term, LogIndex Index) Acknowledged { get; set; }
 
     /// <summary>

@@ -13,8 +13,8 @@ using Wetware.Testing.Disks;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// A host with one clock and one disk. It runs the log and the Raft groups of a node with the production code, turn by turn in virtual
-/// time. A crash loses everything except the disk.
+/// A host with one clock and one disk. It runs the log and the Raft groups of a node with the production code, one loop iteration at a time
+/// in virtual time. A crash loses everything except the disk.
 /// </summary>
 internal sealed class SimNode : IPeerLinks, IMessageTransport
 {
@@ -70,7 +70,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
     /// <summary>The end of its pause.</summary>
     public long PausedUntil { get; private set; }
 
-    /// <summary>Until when no sync ends.</summary>
+    /// <summary>The virtual time until which no disk sync of this node completes.</summary>
     public long StalledUntil { get; set; }
 
     /// <summary>Whether its disk has a fault that a restart cannot repair. Its data may be lost permanently.</summary>
@@ -90,10 +90,10 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
 
     public SnapshotStore Snapshots => _log.Snapshots;
 
-    /// <summary>The limit for all its transfers together.</summary>
+    /// <summary>The rate limit that all snapshot transfers from this node share.</summary>
     public SnapshotRate SnapshotRate { get; private set; } = null!;
 
-    /// <summary>The number of transfers to it that continued an interrupted one.</summary>
+    /// <summary>The number of snapshot transfers to this node that resumed an interrupted transfer.</summary>
     public long ResumedTransfers { get; set; }
 
     public long Milliseconds => _world.Agenda.Now / 1000;
@@ -105,14 +105,14 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
 
     public bool CanBeAsked(int group) => IsUp && _world.Agenda.Now >= PausedUntil && _members[group].IsUp;
 
-    /// <summary>Opens the log and starts all groups of the node, like the host.</summary>
-    /// <exception cref="LogException">The disk does not allow it, temporarily or permanently.</exception>
+    /// <summary>Opens the log and starts all groups of the node, as a real node does.</summary>
+    /// <exception cref="LogException">The log cannot be opened, because of a temporary or permanent disk fault.</exception>
     /// <exception cref="StorageException">Too much of the log is lost.</exception>
     public void Start()
     {
         Life++;
         (_work, _groups, _queues, StalledUntil, _isTurnPlanned) = (new(_world, this), new(), new(this), 0, false);
-        // A pause from before the restart would block this node forever, because nothing ends it.
+        // Clear any pause from before the restart. The event that would end it is dropped, so it would block this node for ever.
         (PausedUntil, _missedTicks) = (0, 0);
         _held.Clear();
         (SnapshotRate, _startedAt, _snapshotBytes) = (new(_world.Options.SnapshotBytesPerSecond), _world.Agenda.Now, 0);
@@ -131,7 +131,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
         Turn();
     }
 
-    /// <summary>Gives its log the format of the cluster's level.</summary>
+    /// <summary>Upgrades the node's log to the format of the current cluster level (the version of the replicated behaviour).</summary>
     public void MarkLevel()
     {
         try
@@ -207,7 +207,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
         }
     }
 
-    /// <summary>Something reaches the node's loop.</summary>
+    /// <summary>Passes one event to the node's Raft loop.</summary>
     public void Turn(in RaftEvent happened) => Turn(new ReadOnlySpan<RaftEvent>(in happened));
 
     /// <summary>Passes several events to the node's loop in one turn.</summary>
@@ -275,7 +275,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
         }
     }
 
-    // The address belongs to the host, independently of its disk.
+    // The peer id. It belongs to the host, so a node with a replaced disk keeps the id of its predecessor.
     private PeerId Peer => Former?.Peer ?? PeerId.FromPublicKey(BitConverter.GetBytes(Id.Value));
 
     private static GroupId GroupOf(SimMember member) => new((ulong)member.Group + 1);

@@ -69,7 +69,10 @@ internal sealed class SimRepair(Simulation world)
             other.ContainsKey(index) && own.Any(later => later.Key > index && other.GetValueOrDefault(later.Key) == later.Value);
     }
 
-    /// <summary>Checks some damage on a copy of the disk. The node gets it only if the cluster must survive it.</summary>
+    /// <summary>
+    /// Damages a copy of the node's disk, and checks its recovery. The damage is applied to the node's own disk only if the other logs can
+    /// repair it.
+    /// </summary>
     private void TryDamage(SimNode node, GroupLog sound, GroupLog[] logs)
     {
         var disk = node.Disk.Copy(world.Agenda.Random.Next());
@@ -121,7 +124,7 @@ internal sealed class SimRepair(Simulation world)
         ref var random = ref world.Agenda.Random;
         var segment = segments[^random.Between(1, random.Between(1, segments.Length))];
 
-        // The last frame stays, or the damage would look like a torn write.
+        // Leave the last frame intact, or the damage would look like a torn write.
         var end = disk.Contents(segment).AsSpan().LastIndexOfAnyExcept((byte)0) / SimNode.SectorBytes;
         var first = random.Between(1, Math.Max(1, end));
         end = Math.Min(end, first + random.Between(1, 8));

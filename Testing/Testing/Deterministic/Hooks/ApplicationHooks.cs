@@ -6,7 +6,10 @@ using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>Gives each process its own application, and notes the locks and leases that it takes. No result is replaced.</summary>
+/// <summary>
+/// Hooks that give each simulated process its own entry assembly, and record the locks and leases that it takes. The hooked methods still
+/// run, and keep their results.
+/// </summary>
 internal static class ApplicationHooks
 {
     /// <summary>
@@ -59,8 +62,9 @@ internal static class ApplicationHooks
     public static void EndConstructor(object handle) => Watch(handle, static (statics, type) => statics.EndConstructor(type));
 
     /// <summary>
-    /// Reading fields gives objects their hash codes and can run other static constructors, so it is simulated. Only the first run of a
-    /// process gets here, so it must not use up hash codes of the run.
+    /// Reports the start or end of a static constructor. This runs with hooks on, because reading static fields assigns hash codes and can
+    /// run other static constructors. It uses separate hash code counters: a constructor runs only once in a process, so it would otherwise
+    /// shift the hash codes of just that run.
     /// </summary>
     private static void Watch(object handle, Action<StaticFields, Type> note)
     {

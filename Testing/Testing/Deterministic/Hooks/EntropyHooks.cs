@@ -10,7 +10,8 @@ namespace Wetware.Testing.Deterministic.Hooks;
 /// <summary>Hooks that derive random numbers, keys, signatures and the hash codes of objects from the seed.</summary>
 internal static unsafe class EntropyHooks
 {
-    // The header of an object: BIT_SBLK_IS_HASH_OR_SYNCBLKINDEX with BIT_SBLK_IS_HASHCODE, MASK_HASHCODE, and its place before the fields.
+    // The layout of the runtime's object header: the flags BIT_SBLK_IS_HASH_OR_SYNCBLKINDEX and BIT_SBLK_IS_HASHCODE, the mask
+    // MASK_HASHCODE, and the header's offset from the first field.
     private const int HasHashCode = 0x0C00_0000;
     private const int HashCodeBits = 0x03FF_FFFF;
     private const int HeaderOffset = -3;

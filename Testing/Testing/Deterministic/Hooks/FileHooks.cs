@@ -60,7 +60,10 @@ internal static unsafe class FileHooks
     [Hook("FSync")]
     public static long Sync(int descriptor) => Find(descriptor) is OpenFile file ? Result(file.Sync()) : Hook.Real;
 
-    /// <summary>Wetware calls <c>fsync</c> and <c>fdatasync</c> through pointers.</summary>
+    /// <summary>
+    /// Simulates <c>fsync</c> and <c>fdatasync</c>. Wetware calls them through function pointers, so the calling method is hooked instead
+    /// of an import.
+    /// </summary>
     [Hook("DiskSync::Call(IntPtr,SafeFileHandle)")]
     public static long SyncByPointer(nint _, SafeHandle handle)
     {

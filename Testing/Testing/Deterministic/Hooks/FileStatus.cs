@@ -24,7 +24,7 @@ internal static unsafe class FileStatus
         status[ModifiedNanoseconds] = node.Modified.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick;
         status[Inode] = node.Number;
 
-        // The count of links is padding before .NET 11.
+        // Set the count of hard links. Before .NET 11 these bytes are padding, so writing them is harmless.
         status[FlagsAndLinks] = (node.IsDeleted ? 0L : 1L) << 32;
     }
 }

@@ -49,7 +49,9 @@ internal static unsafe class PathHooks
         return Result(flags.HasFlag(OpenFlags.Truncate) ? file.Truncate(0) : Errno.None, Kernel.Current.Descriptors.Add(file));
     }
 
-    /// <summary>Wetware opens a folder to sync it, and an open file again for direct writes.</summary>
+    /// <summary>
+    /// Simulates the C library's <c>open</c>, which Wetware uses to sync a folder, and to reopen an open file for direct I/O.
+    /// </summary>
     [Hook("libc.open")]
     public static long OpenDirectly(byte* name, int flags) =>
         ReadText(name).Split(OwnDescriptors) is ["", var number] && Find(long.Parse(number, CultureInfo.InvariantCulture)) is OpenFile file

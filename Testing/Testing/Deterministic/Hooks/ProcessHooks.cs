@@ -22,7 +22,9 @@ internal static unsafe class ProcessHooks
         return 0;
     }
 
-    /// <summary>Fails, so that Wetware uses an event of the base library, on which a thread waits in the scheduler.</summary>
+    /// <summary>
+    /// Makes <c>sem_init</c> fail. Wetware then falls back to an event of the base library, whose waits the scheduler controls.
+    /// </summary>
     [Hook("libc.sem_init")]
     public static long RefuseSemaphore() => -1;
 

@@ -17,7 +17,7 @@ internal static unsafe class SystemCall
         return error == Errno.None ? value : -1;
     }
 
-    /// <summary>The runtime's portable code, which its socket functions return.</summary>
+    /// <summary>Converts an errno to the platform-independent error code that the runtime's native socket functions return.</summary>
     public static long Portable(Errno error) =>
         error switch
         {

@@ -8,11 +8,11 @@ namespace Wetware.Testing.Deterministic.Hooks;
 /// <summary>Hooks for sending and receiving on sockets, both through the runtime and through the C library.</summary>
 internal static unsafe class TransferHooks
 {
-    // MSG_PEEK, which the runtime shares, and MSG_DONTWAIT.
+    // The flags MSG_PEEK, which has the same value in the runtime, and MSG_DONTWAIT.
     private const int Peek = 0x2;
     private const int DontWait = 0x40;
 
-    // The words of a msghdr with the vectors and their count.
+    // The positions of msg_iov and msg_iovlen in a msghdr, in 64-bit words.
     private const int Vectors = 2;
     private const int VectorCount = 3;
 

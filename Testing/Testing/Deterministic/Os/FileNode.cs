@@ -7,7 +7,7 @@ internal sealed class FileNode(long number, SimulatedInode? content)
 {
     public long Number => number;
 
-    /// <summary>Null for a folder.</summary>
+    /// <summary>The content of a file; null for a folder.</summary>
     public SimulatedInode? Content => content;
 
     public SortedDictionary<string, FileNode> Names { get; set; } = new(StringComparer.Ordinal);

@@ -52,7 +52,10 @@ internal sealed class FileSystem
             .Split('/', StringSplitOptions.RemoveEmptyEntries)
             .Aggregate((FileNode?)_root, static (folder, name) => folder?.Names.GetValueOrDefault(name));
 
-    /// <summary>Copies the content file with this path, and its folders. Only once, so that a program can delete it.</summary>
+    /// <summary>
+    /// Copies an application's real content file to this path, and creates its folders. Each path is copied only once, so a file that the
+    /// program deletes stays deleted.
+    /// </summary>
     public void Deploy(string path, ContentFiles content)
     {
         path = path.TrimEnd('/');

@@ -17,7 +17,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 {
     public const int StallMillisecondsMax = 20;
 
-    /// <summary>The steps before the limit whose threads a report counts.</summary>
+    /// <summary>When a run reaches its step limit, the report says which threads ran in this many final steps.</summary>
     private const int SampledSteps = 2_000;
 
     /// <summary>
@@ -93,7 +93,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     /// <summary>The assembly of the scenario, which is the application of each host that runs no program of its own.</summary>
     public required Assembly Scenario { get; init; }
 
-    /// <summary>The static fields of the application; null if they keep their values.</summary>
+    /// <summary>Resets the application's static fields between runs; null if they keep their values.</summary>
     public StaticFields? Statics { get; init; }
 
     public long Steps { get; private set; }
@@ -146,7 +146,9 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     /// <summary>A time between half and twice the given one, and rarely much more.</summary>
     public TimeSpan Around(TimeSpan usual) => usual * (0.5 + (_random.NextDouble() * (_random.Chance(0.01) ? 10 : 1.5)));
 
-    /// <summary>Lets others run until the condition holds. Returns false after the timeout, which is negative for none.</summary>
+    /// <summary>
+    /// Lets other threads run until the condition holds. Returns false if the timeout expires first. A negative timeout means no limit.
+    /// </summary>
     public bool Wait(Func<bool> until, double milliseconds = -1)
     {
         if (until() || milliseconds == 0)

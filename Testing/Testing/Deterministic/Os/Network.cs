@@ -13,7 +13,10 @@ internal sealed class Network(Kernel kernel)
     /// <summary>The directions in which nothing passes. Faults can overlap, so one may be listed twice.</summary>
     public List<(Computer From, Computer To)> Cuts { get; } = [];
 
-    /// <summary>The directions that drop a packet with more than so many bytes, and send no ICMP message about it.</summary>
+    /// <summary>
+    /// The packet size limit in bytes for each affected direction of a link. Larger packets are dropped without an ICMP message, as by an
+    /// MTU black hole.
+    /// </summary>
     public Dictionary<(Computer From, Computer To), int> PacketBytesMax { get; } = [];
 
     /// <summary>The sockets of all TCP connections that are not closed; each connection has one at either end.</summary>

@@ -29,7 +29,7 @@ internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
     /// </summary>
     public int Preempted { get; set; }
 
-    /// <summary>Null unless it runs the <c>Main</c> of an application.</summary>
+    /// <summary>The assembly whose <c>Main</c> the process runs; null if it runs no application's <c>Main</c>.</summary>
     public Assembly? EntryAssembly { get; set; }
 
     public ContentFiles Content

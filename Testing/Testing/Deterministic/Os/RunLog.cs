@@ -9,7 +9,9 @@ internal sealed class RunLog
     /// <summary>The number of latest lines of the user's own code with which a failure report starts.</summary>
     private const int ApplicationLinesMax = 20;
 
-    /// <summary>From a warning about the configuration that an application ships with, which the simulator overrides for its nodes.</summary>
+    /// <summary>
+    /// Part of a node's warning that is misleading when the simulator sets the node's peers. The log replaces it with <c>IsJoined</c>.
+    /// </summary>
     private const string FoundsAlone = "this node founds a cluster of its own";
     private const string IsJoined = "this node would found a cluster of its own, but here the simulator joins the nodes";
 
@@ -19,7 +21,7 @@ internal sealed class RunLog
     /// <summary>The hosts whose peers the simulator sets.</summary>
     public List<string> JoinedHosts { get; } = [];
 
-    /// <summary>The latest lines of the user's own code, and the faults among them.</summary>
+    /// <summary>The latest log lines of the user's own code, interleaved with the injected faults.</summary>
     public string OfApplication => Print(_ofApplication);
 
     /// <summary>Whether the category of a logger is the user's own.</summary>

@@ -192,7 +192,7 @@ internal sealed class TcpSocket(OsProcess process, bool isV6) : OsSocket(process
         RaiseEvent();
     }
 
-    /// <summary>As on Linux, a connection with segments in flight sends no probes.</summary>
+    /// <summary>Simulates TCP keep-alive. As on Linux, a connection with segments in flight sends no probes.</summary>
     private void KeepAlive()
     {
         if (_isClosed || Error != Errno.None || Options.GetValueOrDefault((SocketOptionLevel.Socket, SocketOptionName.KeepAlive)) == 0)

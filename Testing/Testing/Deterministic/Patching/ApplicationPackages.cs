@@ -21,7 +21,8 @@ internal static class ApplicationPackages
         var files = paths.ToDictionary(static one => one.Key, static one => Read(one.Value));
         var referenced = files.Values.SelectMany(static one => one.References).ToHashSet();
 
-        // A package that nothing refers to can be loaded by its name, as a logger's sink is from the settings. So can a test's host.
+        // Count an unreferenced package as a plugin, because it can be loaded by name, like a logging sink from the settings. Exclude
+        // packages that reference a test tool: the test host is unreferenced too.
         var plugins = packages.Where(name => !referenced.Contains(name) && !Array.Exists(files[name].References, Sandbox.IsTestTool));
         var used = new SortedSet<string>(StringComparer.Ordinal);
         var open = new Stack<string>(own.SelectMany(name => files[name].References).Concat(plugins));

@@ -17,7 +17,7 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
 {
     private const string TargetsFile = "targets";
 
-    /// <summary>The targets in all copies so far.</summary>
+    /// <summary>The hook targets that were found in the assemblies patched so far.</summary>
     public HashSet<string> Found { get; } = [];
 
     /// <summary>Why a file of the application or of a package is patched; null if it is not.</summary>

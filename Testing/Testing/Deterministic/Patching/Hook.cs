@@ -9,7 +9,7 @@ namespace Wetware.Testing.Deterministic.Patching;
 /// <param name="IsOptional">See <see cref="HookAttribute.IsOptional"/>.</param>
 internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName, bool IsOptional)
 {
-    /// <summary>The result of a handler that lets the target run.</summary>
+    /// <summary>A handler returns this value to let the original method run.</summary>
     public const long Real = long.MinValue;
 
     /// <summary>The target that stands for each native function which the application or a package imports.</summary>
@@ -27,7 +27,7 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName, b
     /// <summary>The class that is added to the core library. It has a field with the function pointer for each target.</summary>
     public const string Holder = "SimulationHooks";
 
-    /// <summary>Its method that says whether the current thread runs simulated code.</summary>
+    /// <summary>The name of the method of <c>Holder</c> that sets whether the current thread runs simulated code.</summary>
     public const string Setter = "SetSimulated";
 
     /// <summary>Whether the target is in the user's code, and not in the runtime or in Wetware.</summary>

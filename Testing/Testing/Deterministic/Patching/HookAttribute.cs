@@ -1,8 +1,9 @@
 namespace Wetware.Testing.Deterministic.Patching;
 
 /// <summary>
-/// Runs a static method before a target, on simulated threads only. It takes the first arguments of the target, with the instance first; a struct is boxed, and a span or a reference to a variable is null.
-/// Its result replaces the target's, unless that is <see cref="Hook.Real"/> or it has none. It must not throw.
+/// Marks a static handler that runs before a target method, on simulated threads only. The handler receives the target's leading arguments,
+/// with the instance first; a struct is boxed, and a span or a by-reference argument is passed as null. If the handler is void or returns
+/// <see cref="Hook.Real"/>, the target then runs. Otherwise, the handler's result replaces the call. A handler must not throw.
 /// </summary>
 /// <param name="targets">
 /// Each is a managed method, as <c>Type::Name(Parameter,Parameter)</c> or <c>Type::Name(*)</c>; a function of the C library that Wetware imports, as

@@ -80,7 +80,7 @@ internal sealed class ModulePatcher
         return found;
     }
 
-    /// <summary>Shows the simulator each task that the module drops.</summary>
+    /// <summary>Inserts a hook wherever the module discards a task without awaiting it.</summary>
     public void WatchDiscardedTasks()
     {
         var note = AddRelay("DiscardedTask", Hook.DiscardedTask);
@@ -318,7 +318,10 @@ internal sealed class ModulePatcher
         : type.IsValueType ? Types.Int32
         : Types.Object;
 
-    /// <summary>A target that returns something other than a number gets the default of its type.</summary>
+    /// <summary>
+    /// Emits code that returns the handler's result, unless that is <c>Hook.Real</c>. If the target's return type is not a number, it
+    /// returns that type's default.
+    /// </summary>
     private static IEnumerable<Instruction> ReturnUnlessReal(MethodDefinition method)
     {
         var real = Create(OpCodes.Pop);

@@ -3,7 +3,7 @@ namespace Wetware.Testing.Deterministic.Patching;
 /// <summary>Why a module is patched.</summary>
 internal enum ModuleRole
 {
-    /// <summary>It has targets of hooks.</summary>
+    /// <summary>The module contains methods that are hooked.</summary>
     Hooked,
 
     /// <summary>It calls native code, which is only observed.</summary>
@@ -12,6 +12,8 @@ internal enum ModuleRole
     /// <summary>It is the user's own code. Its native calls and its static constructors are observed.</summary>
     Application,
 
-    /// <summary>It has the scenario. The tasks that it drops are observed too.</summary>
+    /// <summary>
+    /// The module contains the scenario. It is patched like the application, and the tasks that it discards are observed too.
+    /// </summary>
     Scenario,
 }

@@ -7,7 +7,7 @@ using Wetware.Linearizability.Weaving;
 namespace Wetware.Testing.Deterministic.Patching;
 
 /// <summary>A copy of this process's runtime and application with hooks. Most of its files are links; the originals are only read.</summary>
-/// <param name="Host">Its <c>dotnet</c>.</param>
+/// <param name="Host">The path of the copy's <c>dotnet</c> executable.</param>
 /// <param name="Program">The assembly that starts the worker.</param>
 /// <param name="StatefulPackages">The application's packages that have static fields.</param>
 internal sealed record PrivateRuntime(string Host, string Program, string[] StatefulPackages)
@@ -26,7 +26,9 @@ internal sealed record PrivateRuntime(string Host, string Program, string[] Stat
         "System.Diagnostics.Process",
     ];
 
-    /// <summary>They import functions of the C library, or take locks and leases.</summary>
+    /// <summary>
+    /// The Wetware assemblies that are patched, because they import functions of the C library, or take locks and leases.
+    /// </summary>
     private static readonly string[] s_ownModules =
     [
         "Wetware.Core",
@@ -40,7 +42,7 @@ internal sealed record PrivateRuntime(string Host, string Program, string[] Stat
     /// <summary>Files whose real path, with links resolved, tells the runtime where to look for its other files.</summary>
     private static readonly string[] s_anchors = ["libcoreclr.so", "libhostpolicy.so", $"{Framework}.deps.json"];
 
-    /// <summary>Why there can be none for this process; null if there can.</summary>
+    /// <summary>Why no patched runtime can be made for this process; null if one can be made.</summary>
     public static string? Obstacle =>
         !OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64
             ? $"the cluster simulator needs Linux on x64, not {RuntimeInformation.RuntimeIdentifier}; use WSL or a container"
@@ -53,7 +55,7 @@ internal sealed record PrivateRuntime(string Host, string Program, string[] Stat
 
     private static string Installation => Path.GetFullPath(Path.Combine(FrameworkFolder, "../../.."));
 
-    /// <exception cref="PlatformNotSupportedException">The platform is another one, or a target of a hook is missing.</exception>
+    /// <exception cref="PlatformNotSupportedException">The platform is not supported, or the target of a hook is missing.</exception>
     public static PrivateRuntime Prepare(Assembly scenario, string[] replacements, MethodInfo main)
     {
         if (Obstacle is { } obstacle)
@@ -106,7 +108,8 @@ internal sealed record PrivateRuntime(string Host, string Program, string[] Stat
 
         patched[scenario.GetName().Name!] = patcher.Patch(scenario.Location, ModuleRole.Scenario);
 
-        // A package can bring a later version of a part of the framework. The worker has no deps.json that would give it precedence.
+        // Find the framework assemblies of which a package brings a later version. They must be replaced here, because the worker has no
+        // deps.json that would give the package precedence.
         var replaced = paths
             .Where(static one => Path.GetDirectoryName(one.Value) != FrameworkFolder)
             .Select(static one => one.Key)

@@ -8,7 +8,10 @@ namespace Wetware.Testing.Deterministic.Runs;
 /// <summary>The static fields of the user's own assemblies in one worker. What cannot be restored in place needs a new process.</summary>
 internal sealed class ApplicationStatics
 {
-    /// <summary>Only the user's own assemblies report their static constructors.</summary>
+    /// <summary>
+    /// The tracked static fields. Every assembly counts as the user's here, because only the user's assemblies report their static
+    /// constructors.
+    /// </summary>
     public StaticFields Fields { get; } = new(static _ => true, IsRestored);
 
     /// <summary>Call it between runs. Returns false if some state of the last run remains, such as the connections of a client.</summary>

@@ -7,7 +7,7 @@ namespace Wetware.Testing.Deterministic.Runs;
 /// <summary>Runs the seeds of one scenario in workers. It shrinks the first failure, and checks that a fresh process repeats it.</summary>
 internal sealed class ClusterCampaign : IDisposable
 {
-    /// <summary>The schedules that a smaller scenario gets to fail again.</summary>
+    /// <summary>The number of thread schedules with which a shrunk scenario is tried, to see whether it still fails.</summary>
     private const int Variants = 2;
 
     private readonly MethodInfo _scenario;
@@ -45,14 +45,17 @@ internal sealed class ClusterCampaign : IDisposable
     }
 
     /// <summary>
-    /// Whether the scenario is a user's: its static fields start anew, and faults must reach its hosts. Wetware's own fuzzers keep their
-    /// counters in static fields, and judge their coverage themselves.
+    /// Whether the scenario is a user's: its static fields are reset for each run, and faults must reach its hosts. Wetware's own fuzzers
+    /// keep their counters in static fields, and judge their coverage themselves.
     /// </summary>
     public bool IsOfUser { get; init; }
 
     private bool ResetsStatics => IsOfUser && !_options.Accepts.HasFlag(GapKinds.StaticFields);
 
-    /// <summary>What the reset of static fields leaves out. Without that reset, the worker reports one gap for all types.</summary>
+    /// <summary>
+    /// A gap (a note of unchecked behaviour) for each package whose static fields are not reset. Empty if resetting is off, where one gap
+    /// covers all types.
+    /// </summary>
     private IEnumerable<Gap> KeptStatics =>
         ResetsStatics ? _runtime.StatefulPackages.Select(static name => new Gap(GapKinds.StaticFields, name)) : [];
 
@@ -159,7 +162,7 @@ internal sealed class ClusterCampaign : IDisposable
         return second.Cause == failure.Result.Cause ? fresh : failure with { Repetition = Repetition.OnlyAfterOtherRuns };
     }
 
-    /// <summary>Removes ever shorter runs of faults and then of calls, and then tries simpler values.</summary>
+    /// <summary>Shrinks a failure. It removes ever smaller chunks of faults, then of calls, and then tries simpler values.</summary>
     private async Task<FailedRun> ShrinkAsync(FailedRun failure)
     {
         failure = await RemoveAsync(failure, faults: true).ConfigureAwait(false);
@@ -185,7 +188,7 @@ internal sealed class ClusterCampaign : IDisposable
     {
         for (var length = Removable().Length; length > 0; length = Math.Min(Removable().Length, length == 1 ? 0 : (length + 1) / 2))
         {
-            // The last items come first, because the run stays the same up to the first one that is removed.
+            // Try removing the last items first, because the run stays the same up to the first removed item.
             foreach (var removed in Removable().Chunk(length).Reverse())
             {
                 failure = await TryAsync(failure, [.. failure.Ids.Except(removed)]).ConfigureAwait(false) ?? failure;

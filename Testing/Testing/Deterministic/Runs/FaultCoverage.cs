@@ -4,11 +4,13 @@ namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>
 /// Finds a host that faults cannot reach, because its program always ends before they begin. A host that ran during a fault and was not
-/// chosen is no such host: that is chance, and would make a test fail for some seeds.
+/// chosen is not reported: that is chance, and reporting it would make a test fail for some seeds.
 /// </summary>
 internal sealed class FaultCoverage
 {
-    /// <summary>In fewer runs, the first fault may have come late by chance.</summary>
+    /// <summary>
+    /// The minimum number of runs in which a host must have ended before the first fault. With fewer runs, that may be chance.
+    /// </summary>
     private const int RunsMin = 10;
 
     private readonly SortedDictionary<string, int> _missed = new(StringComparer.Ordinal);
@@ -29,7 +31,7 @@ internal sealed class FaultCoverage
         }
     }
 
-    /// <exception cref="SimulationException">There is such a host.</exception>
+    /// <exception cref="SimulationException">A host's program always ended before the faults began.</exception>
     public void Require(ulong seed)
     {
         if (_missed.FirstOrDefault(one => one.Value >= RunsMin && !_reached.Contains(one.Key)) is ({ } host, var runs))

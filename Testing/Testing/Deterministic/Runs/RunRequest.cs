@@ -7,10 +7,10 @@ namespace Wetware.Testing.Deterministic.Runs;
 /// <param name="Plan">The run.</param>
 internal sealed record RunRequest(string Type, string Method, ClusterSimulatorOptions Options, RunPlan Plan)
 {
-    /// <summary>The parent's, so that the scenario finds the files beside its assembly.</summary>
+    /// <summary>The base directory of the parent process, so that the scenario finds the files beside its assembly.</summary>
     public string BaseDirectory { get; init; } = AppContext.BaseDirectory;
 
-    /// <summary>Whether the static fields of the application start anew in each run.</summary>
+    /// <summary>Whether the static fields of the application are reset for each run.</summary>
     public bool ResetsStatics { get; init; }
 
     /// <summary>Where the parent finds the native libraries of packages.</summary>

@@ -3,8 +3,8 @@ using Wetware.Testing.Deterministic.Scenarios;
 namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>The answer of a worker.</summary>
-/// <param name="Run">Its schedule and length.</param>
-/// <param name="Problem">Null if it has passed.</param>
+/// <param name="Run">The run's schedule hash and length.</param>
+/// <param name="Problem">The kind of failure; null if the run has passed.</param>
 internal sealed record RunResult(ClusterRun Run, SimulationProblem? Problem)
 {
     /// <summary>Marks the result on the worker's standard output, to which native code may write too.</summary>
@@ -12,7 +12,9 @@ internal sealed record RunResult(ClusterRun Run, SimulationProblem? Problem)
 
     public string Text { get; init; } = "";
 
-    /// <summary>The type of the exception. Shrinking keeps it, so that it stays with one bug.</summary>
+    /// <summary>
+    /// The type of the exception. Shrinking accepts only failures of the same type, so that it does not drift to another bug.
+    /// </summary>
     public string Cause { get; init; } = "";
 
     public string Log { get; init; } = "";
@@ -23,7 +25,7 @@ internal sealed record RunResult(ClusterRun Run, SimulationProblem? Problem)
     /// <inheritdoc cref="Os.Refusals.Describe"/>
     public string Refusals { get; init; } = "";
 
-    /// <summary>The checker's page.</summary>
+    /// <summary>The linearizability checker's HTML timeline of the failure; null if there is none.</summary>
     public string? Timeline { get; init; }
 
     public GeneratedItem[] Items { get; init; } = [];

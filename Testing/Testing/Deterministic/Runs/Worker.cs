@@ -15,7 +15,7 @@ using Wetware.Testing.Deterministic.Scenarios;
 namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>
-/// The child process. It takes many runs, because compiling the code costs more than running it. Each run leaves its threads parked, so
+/// The child process. It executes many runs, because compiling the code costs more than running it. Each run leaves its threads parked, so
 /// the process is replaced when they have become too many.
 /// </summary>
 internal static class Worker
@@ -37,10 +37,11 @@ internal static class Worker
                 requests.Add(JsonSerializer.Deserialize<RunRequest>(line)!);
             }
 
-            // The parent is gone. An orderly exit would wait for the finalizer thread.
+            // The parent process is gone, so kill this one. An orderly exit would wait for the finalizer thread.
             self.Kill();
         }).Start();
-        // Rethrow what a guard catches. In production only one node or connection would fail, and the cluster would hide the bug.
+        // Rethrow the exceptions that Wetware's Guard catches on its threads and callbacks. The guard alone would fail only one node or
+        // connection, and the cluster's recovery would hide the bug.
         Guard.Caught += System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw;
         Isolation.Apply();
         var setSimulated = Hook.InstallAll();
@@ -155,7 +156,10 @@ internal static class Worker
         kernel.Scheduler.Fail(end);
     }
 
-    /// <summary>The failure for something that could hide a bug, and that the test does not accept.</summary>
+    /// <summary>
+    /// Returns an exception if the run has left something unchecked that could hide a bug, and that the test's options do not accept;
+    /// otherwise null.
+    /// </summary>
     private static Exception? FindGap(RuntimeState runtime, GapKinds accepted)
     {
         if (!accepted.HasFlag(GapKinds.CaughtAssertion) && runtime.Assertions.FirstUnexpected is { } caught)

@@ -35,7 +35,7 @@ internal sealed class WorkerProcess : IDisposable
             variables.Remove(name);
         }
 
-        // These only make it faster. Numbers are hexadecimal.
+        // These settings only make the worker faster. The runtime reads their numbers as hexadecimal.
         variables["DOTNET_EnableWriteXorExecute"] =
             variables["DOTNET_TieredPGO"] =
             variables["DOTNET_gcConcurrent"] =
@@ -53,7 +53,7 @@ internal sealed class WorkerProcess : IDisposable
 
     public async Task<RunResult> RunAsync(RunRequest request, CancellationToken cancellationToken)
     {
-        // If the process has died, the end of its output says so.
+        // Ignore a failed write. If the process has died, the loop below notices the end of its output.
         await _process
             .StandardInput.WriteLineAsync(JsonSerializer.Serialize(request))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -91,7 +91,8 @@ internal sealed class WorkerProcess : IDisposable
     private static bool IsAboutTheComputer(string variable) =>
         variable.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase)
         || variable.StartsWith("XDG_", StringComparison.Ordinal)
-        // A profiler, such as that of a coverage collector, would add code that talks to its own process.
+        // Profilers are not passed on to the worker. A profiler such as a coverage collector would inject code that communicates with a
+        // real process.
         || variable is "CORECLR_ENABLE_PROFILING" or "DOTNET_ENABLE_PROFILING";
 
     private async Task<string[]> ReadErrorsAsync()

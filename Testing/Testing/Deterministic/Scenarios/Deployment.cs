@@ -185,7 +185,8 @@ internal sealed class Deployment(SimulatedCluster cluster)
         await WhenReadyAsync().ConfigureAwait(false);
         if (removes)
         {
-            // A node that has just resumed is ready before the leader has heard from it, and until then a removal is refused.
+            // Wait and check again. A node that has just resumed reports ready before the leader has heard from it, and until then the
+            // leader refuses to remove a member.
             await Task.Delay(s_probeInterval).ConfigureAwait(false);
             await WhenReadyAsync().ConfigureAwait(false);
         }

@@ -18,7 +18,10 @@ namespace Wetware.Testing.Deterministic.Scenarios;
 /// </summary>
 internal sealed class EntryPoint
 {
-    /// <summary>The default, <c>localhost:5000</c>, cannot be reached from another host.</summary>
+    /// <summary>
+    /// The address at which a web application listens by default. The usual <c>localhost:5000</c> could not be reached from another
+    /// simulated host.
+    /// </summary>
     private const string DefaultUrls = "http://0.0.0.0:80";
 
     private readonly MethodInfo _main;

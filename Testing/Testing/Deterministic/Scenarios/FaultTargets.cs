@@ -14,7 +14,9 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
     /// <summary>The nodes that faults may hit, also those that are down.</summary>
     public List<SimulatedHost> Nodes => deployment.Nodes.FindAll(static node => !node.IsSpared);
 
-    /// <summary>The other hosts that faults may hit. A program that has ended, or that the scenario has stopped, is left alone.</summary>
+    /// <summary>
+    /// The hosts without a node that faults may hit. A program that has ended, or that the scenario has stopped, is left alone.
+    /// </summary>
     public List<SimulatedHost> Others =>
         [.. cluster.Hosts.Skip(1).Where(static host => host is { IsNode: false, IsSpared: false, IsRunning: true })];
 

@@ -7,7 +7,7 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
 {
     private const int SecondsPerFault = 3;
 
-    /// <summary>A fault is drawn this much more often than a step, which takes longer.</summary>
+    /// <summary>A fault is chosen this many times as often as an operator step, because such a step takes longer.</summary>
     private const int FaultWeight = 2;
 
     /// <summary>A fault aimed at a lease holder lasts 1.5 lease lengths plus this time, so that another holder can take over.</summary>
@@ -20,7 +20,7 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
 
     public List<InjectedFault> Injected { get; } = [];
 
-    /// <summary>The hosts besides the nodes that faults were meant for, and whether each still ran when one began.</summary>
+    /// <summary>For each host without a node that faults may hit: whether its program was still running when any fault began.</summary>
     public Dictionary<string, bool> Exposure { get; } = [];
 
     public bool HasRun { get; private set; }
@@ -117,7 +117,8 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
     {
         if (await _targets.CatchHolderAsync(step, lease).ConfigureAwait(false) is { } holder)
         {
-            // A lease too long for the run, such as one of an hour, leaves the fault as it was drawn.
+            // Stretch the fault beyond the lease. If the lease is too long for the run, such as an hour, the fault keeps its generated
+            // length.
             var length = Math.Max(step.Milliseconds, CanOutlast(lease.Length) ? (int)Beyond(lease.Length).TotalMilliseconds : 0);
             await InjectAsync(step with { Milliseconds = length }, holder).ConfigureAwait(false);
         }

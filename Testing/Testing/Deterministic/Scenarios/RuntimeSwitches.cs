@@ -6,7 +6,7 @@ namespace Wetware.Testing.Deterministic.Scenarios;
 /// <summary>The switches in the <c>runtimeconfig.json</c> of an application, which the simulator's own process does not start with.</summary>
 internal static class RuntimeSwitches
 {
-    /// <summary>The simulator decides these itself.</summary>
+    /// <summary>The prefixes of the switches that are not taken from the application, because the simulator controls them itself.</summary>
     private static readonly string[] s_simulated =
     [
         "System.GC.",
