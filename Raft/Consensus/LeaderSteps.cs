@@ -17,7 +17,7 @@ internal static class LeaderSteps
                 return StepResult.Ok;
         }
 
-        // All remaining message types concern the member that sent them. Ignore them if the sender is not a member.
+        // All remaining message types concern the node in message.From. Ignore them if that node is not a member.
         if (core.Tracker.Find(message.From) is not { } member)
         {
             return StepResult.Ok;
