@@ -72,7 +72,8 @@ internal static class Commands
             UsageError.Require(parsed);
             line.Notes.ForEach(static note => Console.Error.WriteLine($"ww: {note}"));
 
-            // The configuration of a cluster does not apply to the tools for schemas, whose namespace is that of C#.
+            // The 'ww capnp' commands ignore the environment and the configuration file: their namespace option means a C# namespace, not
+            // the name of a cluster.
             if (!line.Command.Parents.Any(static parent => parent.Name == "capnp"))
             {
                 completion = Completion.Of(line, parsed, static () => [.. StartCommand.Create().Options, SharedOptions.Timeout()]);
@@ -190,7 +191,7 @@ internal static class Commands
         }
     }
 
-    /// <summary>The headings of the top help, each with the names of its commands.</summary>
+    /// <summary>The headings of the top-level help, each with the names of its commands.</summary>
     private static ILookup<string, string> Tasks() => All(null!).ToLookup(static entry => entry.Task, static entry => entry.Word);
 
     private static Entry[] All(Func<Completion> completion) =>
@@ -247,7 +248,7 @@ internal static class Commands
     }
 
     /// <summary>A command that is not created yet.</summary>
-    /// <param name="Task">Its heading in the top help.</param>
+    /// <param name="Task">Its heading in the top-level help.</param>
     /// <param name="Word">Its name, or a shorter alias.</param>
     /// <param name="Create">Creates it.</param>
     /// <param name="NeedsAll">Whether it needs all other commands to be created, because it describes them.</param>

@@ -5,7 +5,9 @@ using Wetware.Core.Text;
 
 namespace Wetware.Cli;
 
-/// <summary>Options for times: a number of seconds, or what else <see cref="DurationText"/> and <see cref="DateText"/> read.</summary>
+/// <summary>
+/// Options for times: a number of seconds, or any other format that <see cref="DurationText"/> and <see cref="DateText"/> read.
+/// </summary>
 internal static class Durations
 {
     /// <summary>An option whose default is zero.</summary>

@@ -10,10 +10,10 @@ internal sealed class Interruption : IDisposable
 {
     private const int SignalExit = 128;
 
-    /// <summary>The time for a node to hand its work over.</summary>
+    /// <summary>The seconds that a node gets after a signal to hand its work over, before the process is ended.</summary>
     private const int NodeSecondsMax = 30;
 
-    /// <summary>The time for a client to ack what it has printed, and to store its position.</summary>
+    /// <summary>The seconds that a client gets after a signal to ack the messages that it has printed, and to store its position.</summary>
     private const int ClientSecondsMax = 10;
 
     /// <summary>The number of blocking calls in progress. The next field counts those that have ended.</summary>
@@ -25,7 +25,7 @@ internal sealed class Interruption : IDisposable
     private readonly bool _stopsSlowly;
     private Timer? _late;
 
-    /// <param name="stopsSlowly">Whether the command must stop nodes or a child process in order.</param>
+    /// <param name="stopsSlowly">Whether the command must stop nodes or a child process gracefully.</param>
     public Interruption(bool stopsSlowly)
     {
         _stopsSlowly = stopsSlowly;
@@ -43,7 +43,9 @@ internal sealed class Interruption : IDisposable
 
     public CancellationToken Token => _cancellation.Token;
 
-    /// <summary>Marks a call that no token can cancel. If it lasts a second after a signal, the process ends.</summary>
+    /// <summary>
+    /// Marks a blocking call that cannot be cancelled. If the call is still blocked a second after a signal, the process is ended.
+    /// </summary>
     public static BlockingCall Blocking()
     {
         Interlocked.Increment(ref s_blocked);

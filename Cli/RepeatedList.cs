@@ -47,7 +47,8 @@ internal static class RepeatedList
                 var next = await CaptureAsync(run, isFirst: shown is null);
                 if (next != shown)
                 {
-                    // Without a screen to clear, an empty line ends each result. Otherwise an empty list would not show.
+                    // If the screen cannot be cleared, print an empty line after each result. Otherwise a change to an empty list would be
+                    // invisible.
                     var isAppended = Console.IsOutputRedirected || !AnsiColors.HasEscapes;
                     Console.Write(isAppended ? next.Output + Environment.NewLine : "\e[H\e[J" + next.Output);
                     Console.Error.Write(next.Error);

@@ -15,7 +15,7 @@ internal static class Self
             start.ArgumentList.Insert(0, typeof(Self).Assembly.Location);
         }
 
-        // With the user's WW_JOIN, a node of the demo would join a real cluster.
+        // Remove the WW_ variables. With the user's WW_JOIN, for example, a node of the demo would join a real cluster.
         foreach (
             var name in start.Environment.Keys.Where(static name => name.StartsWith("WW_", StringComparison.OrdinalIgnoreCase)).ToList()
         )

@@ -132,7 +132,8 @@ internal static class AuthCommand
             var ledger = new AuthorityLedger(parsed.GetValue(key)!);
             ledger.WarnIfReplaced();
             var (file, peer, shown) = ReadPeer(parsed.GetValue(who)!, parsed.GetValue(type), parsed.GetValue(ns)!);
-            // A renewal must not turn a client into a node, which has all rights.
+            // If no roles are given, keep the peer's earlier roles. Otherwise a renewal would give a client the default role of a node,
+            // which has all rights.
             var granted = parsed.GetValue(roles) is { Length: > 0 } named
                 ? named
                 : ledger.Roles().GetValueOrDefault(peer.ToString()) ?? shown ?? [MembershipCertificate.NodeRole];
@@ -160,7 +161,10 @@ internal static class AuthCommand
         return command;
     }
 
-    /// <summary>The peer of an id or a file, and the roles of the certificate next to that file.</summary>
+    /// <summary>
+    /// Resolves an argument that is a peer id or the path of a key file. A missing key file is created. <c>Roles</c> are those of the
+    /// certificate next to the file; null if there is no certificate.
+    /// </summary>
     private static (string? File, PeerId Peer, string[]? Roles) ReadPeer(string who, KeyKind kind, string ns)
     {
         if (NamedPeer.IsIdAndNoFile(who, out var peer))

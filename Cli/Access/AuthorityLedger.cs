@@ -12,10 +12,10 @@ namespace Wetware.Cli.Access;
 /// one line for each certificate, each revocation, and each peer inherited from the previous key. A line with the key's own id marks the
 /// key as replaced.
 /// </summary>
-/// <param name="key">The file of the key.</param>
+/// <param name="key">The path of the authority's key file.</param>
 internal sealed class AuthorityLedger(string key)
 {
-    /// <summary>Room for millions of certificates.</summary>
+    /// <summary>The maximum size of the ledger file in bytes, which is enough for millions of certificates.</summary>
     private const int BytesMax = 256 << 20;
 
     public const string Valid = "valid";
@@ -44,10 +44,13 @@ internal sealed class AuthorityLedger(string key)
         }
     }
 
-    /// <summary>Records that the key of this ledger has a successor.</summary>
+    /// <summary>Records that a key rotation has replaced the authority key of this ledger.</summary>
     public void Replace(PeerId own) => Append([$"{own} {Replaced}"]);
 
-    /// <summary>The default key file is the old one after a rotation, so it is easily used by mistake.</summary>
+    /// <summary>
+    /// Prints a warning if this authority key has been replaced. After a rotation, the default key file still holds the old key, so it is
+    /// easily used by mistake.
+    /// </summary>
     public void WarnIfReplaced()
     {
         if (ReplacedKey() is { } own)
@@ -66,7 +69,7 @@ internal sealed class AuthorityLedger(string key)
             .GroupBy(static line => line[0])
             .ToDictionary(static same => same.Key, static same => same.Last()[2].Split(','));
 
-    /// <summary>Copies the revocations and the roles of the key that this one replaces.</summary>
+    /// <summary>Copies the revocations and the peers' roles from the ledger of the previous authority key.</summary>
     public void Inherit(AuthorityLedger last) =>
         Append([
             .. last.RevokedPeers().Except(RevokedPeers()).Select(static peer => $"{peer} {Revoked}"),

@@ -10,7 +10,10 @@ internal readonly record struct NamedPeer(PeerId Peer, string Text)
 {
     private const int NameLength = 10;
 
-    /// <summary>From this length on, a word that starts like a peer id (46 or 52 characters) is not taken for a new file.</summary>
+    /// <summary>
+    /// The minimum length at which a word that starts like a peer id is treated as a mistyped id, and not as the name of a new key file.
+    /// Real ids have 46 or 52 characters.
+    /// </summary>
     private const int IdLengthMin = 20;
 
     public bool IsMember => Peer.IsNone;

@@ -161,7 +161,7 @@ internal static class PolicyCommand
         return command;
     }
 
-    /// <summary>Returns a peer, and the roles in its certificate if a file was named.</summary>
+    /// <summary>Resolves a peer id or a key file to a peer. For a file, it also returns the roles in the peer's certificate.</summary>
     private static (PeerId Peer, IReadOnlyList<string> Roles) Find(string key, string ns)
     {
         if (NamedPeer.IsIdAndNoFile(key, out var peer))

@@ -29,7 +29,7 @@ internal static class WhoAmICommand
     private static int Print(WetwareClient client, bool json)
     {
         var account = client.Session.Account;
-        // With this address, commands accept no other node.
+        // This address includes the node's peer id, so a command that connects to it accepts no other node.
         var address = Endpoints.ToPeer(client.Address, client.Session.Peer);
         var end = account.End?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         if (json)

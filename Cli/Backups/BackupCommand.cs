@@ -128,7 +128,7 @@ internal static class BackupCommand
     /// <summary>Gives the client time to notice the loss of its node, and to find another one.</summary>
     private static async Task<bool> UntilConnectedAsync(WetwareClient client, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        // The client needs the whole first delay, so it has no jitter.
+        // Jitter is off, because it could shorten the first delay, and the client needs all of that time to notice the loss.
         var retry = new Retry(s_pause) { Timeout = timeout, HasJitter = false };
         do
         {

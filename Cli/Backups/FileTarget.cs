@@ -12,7 +12,8 @@ internal sealed class FileTarget : IBackupTarget
     private const int IdChars = 16;
 
     /// <summary>
-    /// How old a partial file may be to be resumed. The next scheduled backup must not deliver the state of one that failed long ago.
+    /// The maximum age of a partial file that is resumed. Without a limit, a scheduled backup could resume a backup that failed long ago,
+    /// and deliver its outdated state.
     /// </summary>
     private static readonly TimeSpan s_resumedWithin = TimeSpan.FromMinutes(10);
 

@@ -4,7 +4,9 @@ using Wetware.Client;
 
 namespace Wetware.Cli.Backups;
 
-/// <summary>Writes to standard output. Only the user knows how much of it has arrived.</summary>
+/// <summary>
+/// Writes a backup to standard output. The command cannot know how many bytes were stored, so the user must give that number to resume.
+/// </summary>
 internal sealed class PipeTarget(ulong id, long written) : IBackupTarget
 {
     private long _written = written;

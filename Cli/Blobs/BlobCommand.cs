@@ -95,7 +95,7 @@ internal static class BlobCommand
                 return;
             }
 
-            // On a terminal, the progress would erase lines of the content.
+            // Show progress only if the output is redirected. On a terminal, the progress line would erase lines of the content.
             await (Console.IsOutputRedirected ? blobs : client.Session.Blobs).GetAsync(parsed.GetValue(id), new ProgramOutput(), stop);
         });
     }

@@ -59,7 +59,7 @@ internal sealed class ChangeOptions
 
     /// <summary>
     /// Shows the warnings that <see cref="ShowAsync"/> has left out because it expected a refusal, after the change has succeeded anyway.
-    /// A removal does so if it waits until a new voter is ready.
+    /// For example, the removal of a member can look dangerous at first, and succeed after it has waited for a new voter.
     /// </summary>
     public async Task ShowLeftOutAsync(ParseResult parsed, Task<Assessment> assessing)
     {

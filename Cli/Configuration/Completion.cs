@@ -14,7 +14,9 @@ internal sealed class Completion
 {
     private const string Prefix = "WW_";
 
-    /// <summary>Variables that apply if the option's own variable is not set.</summary>
+    /// <summary>
+    /// The deprecated environment variables, by option name. Each applies only if the option's current variable is not set.
+    /// </summary>
     private static readonly Dictionary<string, string> s_deprecated = new(StringComparer.Ordinal)
     {
         ["data-folder"] = "WW_DATA",
@@ -72,8 +74,8 @@ internal sealed class Completion
         Fill(option => file.FirstOrDefault(value => value.Name == Name(option)));
         return new Completion(origins.Count == 0 && line.ArgumentCount == typed ? parsed : line.Parse(), known, origins);
 
-        // Fills the unset options from one source. Options that exclude each other may both come from it, because a node and its
-        // clients share a file.
+        // Fills the unset options from one source. That source may set two options that exclude each other, because a node and its clients
+        // can share one configuration file.
         void Fill(Func<Option, GivenValue?> source)
         {
             var open = line.Command.Options.Where(option =>
@@ -112,7 +114,7 @@ internal sealed class Completion
     /// <summary>The source of an option: a variable or a line of a file; null if neither.</summary>
     public string? OriginOf(Option option) => _origins.GetValueOrDefault(Name(option));
 
-    /// <summary>The source of the value with an error; null for the command line.</summary>
+    /// <summary>The variable or file line that supplied the invalid value; null if the value came from the command line.</summary>
     public string? OriginOf(ParseError error) => error.SymbolResult is OptionResult result ? OriginOf(result.Option) : null;
 
     private static string? ContextOf(ParseResult parsed) =>

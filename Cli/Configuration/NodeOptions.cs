@@ -23,7 +23,7 @@ internal sealed class NodeOptions
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="listen">The default address on which a node listens.</param>
-    /// <param name="only">The names of the settings for programs that the command has; none for all of a node.</param>
+    /// <param name="only">The names of the settings for WebAssembly programs to add. If empty, all settings of a node are added.</param>
     public static NodeOptions AddTo(Command command, string listen, params string[] only)
     {
         var options = new NodeOptions(WetwareOptions.Default with { Listen = [listen], TrimHeap = true });
@@ -92,7 +92,7 @@ internal sealed class NodeOptions
         return option;
     }
 
-    /// <summary>Returns why a value is invalid, independent of the others.</summary>
+    /// <summary>Returns why the value of a setting is invalid, without regard to other settings; null if it is valid.</summary>
     private static string? Refuse(Setting setting, OptionResult result)
     {
         if (setting.Read(Texts(setting, result), out var value) is { } refusal)

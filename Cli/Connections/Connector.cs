@@ -30,7 +30,9 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
     /// </summary>
     public Connector AsAuthority(PeerKey authority) => new(addresses, discover, CertificateRenewal.LogInAs(authority, options));
 
-    /// <summary>Connects to the first node that answers: one of those given, or one that the last connection has learned of.</summary>
+    /// <summary>
+    /// Connects to the first node that answers, among the given addresses and the nodes that the last connection has discovered.
+    /// </summary>
     public async Task<WetwareClient> ConnectAsync(CancellationToken cancellationToken)
     {
         using var notice = WaitNotice.Begin("a connection", Timeout);
@@ -68,7 +70,8 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
             .ConnectAsync([.. _found ?? addresses, .. _last?.Addresses ?? []], options, cancellationToken)
             .ConfigureAwait(false);
         _last = client;
-        // A Unix path extends to the end of an address, so nothing can follow it.
+        // A node at a Unix socket cannot be named as a relay: the socket's path extends to the end of the address, so nothing can be
+        // appended.
         var isUnix = client.Address.TryFind(MultiaddrProtocol.Unix, out _);
         _relay = isUnix ? null : $"{client.Address}{(client.IsPinned ? "" : "/p2p/" + client.Session.Peer)}";
         return client;

@@ -27,7 +27,7 @@ internal static class RequestTimeout
         }
     }
 
-    /// <summary>For requests without a result.</summary>
+    /// <summary>Applies the timeout to a request that returns no result.</summary>
     public static Task WithinAsync(TimeSpan timeout, Func<CancellationToken, Task> ask, CancellationToken cancellationToken) =>
         WithinAsync(
             timeout,
@@ -39,7 +39,7 @@ internal static class RequestTimeout
             cancellationToken
         );
 
-    /// <summary>For answers in several parts. The timeout applies to each part.</summary>
+    /// <summary>Applies the timeout to each item of a streamed answer.</summary>
     /// <exception cref="WetwareException">The node did not answer in time, or refused the call.</exception>
     public static async IAsyncEnumerable<T> WithinAsync<T>(
         TimeSpan timeout,

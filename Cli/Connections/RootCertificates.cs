@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Wetware.Cli.Connections;
 
 /// <summary>
-/// The certificate authorities of the system. On Linux, the framework parses all of them at the first TLS handshake, although nodes prove
-/// their peer ids without them.
+/// Speeds up commands by hiding the system's root certificates. On Linux, .NET parses all of them at the first TLS handshake, although
+/// connections to nodes are verified by peer id and do not need them.
 /// </summary>
 internal static partial class RootCertificates
 {
@@ -21,7 +21,8 @@ internal static partial class RootCertificates
     {
         if (OperatingSystem.IsLinux() && !Interlocked.Exchange(ref s_isSkipped, true))
         {
-            // Native code reads these, and does not see what Environment sets. After a failure, the command only starts more slowly.
+            // Set the variables through the C library, because the native TLS code does not see those set through Environment. A failure is
+            // ignored: it only makes the command start more slowly.
             _ = SetVariable("SSL_CERT_FILE", "/dev/null", overwrite: 1);
             _ = SetVariable("SSL_CERT_DIR", "/dev/null", overwrite: 1);
         }

@@ -1,6 +1,6 @@
 namespace Wetware.Cli.ConsoleIO;
 
-/// <summary>Colours for terminals, unless NO_COLOR is set (no-color.org). A colour only repeats what its text says.</summary>
+/// <summary>Colours for terminals, unless NO_COLOR is set (no-color.org). Colour never carries information that the text lacks.</summary>
 internal static class AnsiColors
 {
     /// <summary>Whether standard error gets colours.</summary>

@@ -36,7 +36,10 @@ internal static class InputLines
         }
     }
 
-    /// <summary>What a command sends: with <c>--lines</c> each line, otherwise its argument or all of standard input.</summary>
+    /// <summary>
+    /// Returns the values that a command sends: each line of standard input with <c>--lines</c>, and otherwise one value, which is the
+    /// argument or all of standard input.
+    /// </summary>
     public static async IAsyncEnumerable<byte[]> ValuesAsync(string? value, bool lines, [EnumeratorCancellation] CancellationToken stop)
     {
         if (!lines)

@@ -12,6 +12,6 @@ internal static class Printable
     public static string Of(string text) =>
         text.Any(char.IsControl) ? string.Concat(text.Select(static one => char.IsControl(one) ? $"\\x{(int)one:x2}" : $"{one}")) : text;
 
-    /// <summary>The same for UTF-8.</summary>
+    /// <summary>Decodes UTF-8 text, and escapes its control characters.</summary>
     public static string Of(ReadOnlySpan<byte> text) => Of(Encoding.UTF8.GetString(text));
 }

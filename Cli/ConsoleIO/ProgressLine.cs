@@ -15,7 +15,9 @@ internal sealed class ProgressLine : IDisposable
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_started);
 
-    /// <summary>Shows the progress of work on bytes, once it has taken some time. A total of 0 is unknown.</summary>
+    /// <summary>
+    /// Shows how many bytes are done, unless the work has only just started. A total of 0 means that the total is unknown.
+    /// </summary>
     public void Show(string what, long done, long total)
     {
         if (Elapsed > s_short)
@@ -32,7 +34,7 @@ internal sealed class ProgressLine : IDisposable
             // Turn off the "waiting for" notice, which would otherwise be printed into the progress line.
             WaitNotice.EndForCommand();
 
-            // Lines do not wrap, so that their number is known when they are erased.
+            // Turn off line wrapping for this text, so that the number of terminal rows to erase later is known.
             Console.Error.Write($"{Erase()}\e[?7l{line}\e[?7h");
             _lines = 1 + line.AsSpan().Count('\n');
         }

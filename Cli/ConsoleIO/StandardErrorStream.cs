@@ -12,7 +12,7 @@ namespace Wetware.Cli.ConsoleIO;
 [UnsupportedOSPlatform("windows")]
 internal sealed class StandardErrorStream() : SequentialStream(FileAccess.Write)
 {
-    /// <summary>A pipe that is ready for writing takes this much without blocking: PIPE_BUF.</summary>
+    /// <summary>PIPE_BUF: the number of bytes that a pipe which is ready for writing accepts without blocking.</summary>
     private static readonly int s_chunkBytes = OperatingSystem.IsLinux() ? 4096 : 512;
 
     private const int PollMilliseconds = 250;
@@ -20,7 +20,7 @@ internal sealed class StandardErrorStream() : SequentialStream(FileAccess.Write)
     private volatile bool _isStopping;
     private bool _isStuck;
 
-    /// <summary>Called when the process is about to end.</summary>
+    /// <summary>Makes writes drop their data instead of waiting for a full pipe. Called when the process is about to end.</summary>
     public void StopWaiting() => _isStopping = true;
 
     public override void Write(ReadOnlySpan<byte> buffer)

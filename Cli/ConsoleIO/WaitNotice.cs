@@ -9,8 +9,8 @@ namespace Wetware.Cli.ConsoleIO;
 internal static class WaitNotice
 {
     /// <summary>
-    /// The commands that print nothing until they finish, and so get a general notice. The others stream output, or name each of their
-    /// waits.
+    /// The commands that print nothing until they finish, and so get a general notice. All other commands stream their output, or print a
+    /// specific notice for each wait.
     /// </summary>
     private const string SilentVerbs =
         "add cancel cas clear create drop get health kill move pause pin promote purge put remove replace resume retry revoke rm rotate "
@@ -21,7 +21,7 @@ internal static class WaitNotice
     private static int s_exactWaits;
     private static bool s_showsProgress;
 
-    /// <summary>Turns the notice on. Only commands that use a cluster do, so a node never prints it.</summary>
+    /// <summary>Turns the notice on. Only client commands call this, so a node never prints the notice.</summary>
     public static void Enable(TextWriter? terminal) => s_terminal = terminal;
 
     /// <summary>Begins a wait. Disposing the result ends it.</summary>

@@ -19,7 +19,7 @@ internal static partial class WindowsConsole
         var (isOutputShown, isErrorShown) = (TryEnableEscapes(Output), TryEnableEscapes(Error));
         if ((isOutputShown || isErrorShown) && GetConsoleOutputCP() is var before && before != utf8.CodePage)
         {
-            // The code page belongs to the window, and outlives the process.
+            // The code page belongs to the console window and outlives the process, so restore it at exit.
             Console.OutputEncoding = utf8;
             AppDomain.CurrentDomain.ProcessExit += (_, _) => _ = SetConsoleOutputCP(before);
         }
@@ -32,7 +32,10 @@ internal static partial class WindowsConsole
     public static int Write(bool isError, ReadOnlySpan<byte> bytes) =>
         WriteFile(GetStdHandle(isError ? Error : Output), bytes, bytes.Length, out var written, 0) != 0 ? written : -1;
 
-    /// <summary>ERROR_BROKEN_PIPE, ERROR_NO_DATA and ERROR_PIPE_NOT_CONNECTED. The stream of the console reports success instead.</summary>
+    /// <summary>
+    /// Whether an error is ERROR_BROKEN_PIPE, ERROR_NO_DATA or ERROR_PIPE_NOT_CONNECTED. .NET's console stream hides these errors, and
+    /// reports success.
+    /// </summary>
     public static bool IsBrokenPipe(int error) => error is 109 or 232 or 233;
 
     /// <summary>Returns false if the stream is not a console.</summary>

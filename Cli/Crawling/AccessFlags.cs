@@ -8,7 +8,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>The options of <c>ww crawl</c> for sites with a login, and for one's own site. No message here contains a secret.</summary>
+/// <summary>The options of <c>ww crawl</c> for sites with a login, and for one's own site. Error messages never contain a secret.</summary>
 internal sealed class AccessFlags
 {
     private readonly Option<string[]> _headers = new("--header")
@@ -77,7 +77,8 @@ internal sealed class AccessFlags
             );
         }
 
-        // Drop an https site that is also listed with http, which covers https. Otherwise, it would get each header twice.
+        // Drop an https site that is also listed with http. Headers for the http origin are sent over https too, so the site would get each
+        // header twice.
         sites =
         [
             .. sites.Where(site =>

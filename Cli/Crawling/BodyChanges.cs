@@ -22,7 +22,7 @@ internal sealed class BodyChanges(EarlierBodies earlier)
     private readonly Dictionary<string, Pair?> _pairs = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
-    /// The entries for the list of missing URLs that are held back, and apply unless their pages turn out to have changed.
+    /// The deferred entries for the list of missing URLs. They are returned at the end, after the entries for pages that have become walls.
     /// </summary>
     private readonly List<MissingUrl> _held = [];
 

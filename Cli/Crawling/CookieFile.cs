@@ -4,15 +4,17 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Reads a cookies.txt as curl, wget and the extensions of browsers write it. No message here contains a value.</summary>
+/// <summary>
+/// Reads a cookies.txt as curl, wget and the extensions of browsers write it. Error messages never contain a cookie's value.
+/// </summary>
 internal static class CookieFile
 {
-    /// <summary>Bytes of the file, which can hold all cookies of a browser.</summary>
+    /// <summary>The maximum size of the file in bytes, which is enough for all cookies of a browser.</summary>
     public const int BytesMax = 16 << 20;
     private const string HttpOnly = "#HttpOnly_";
 
     /// <summary>The cookies that have not expired.</summary>
-    /// <exception cref="WetwareOptionsException">A line is no cookie.</exception>
+    /// <exception cref="WetwareOptionsException">A line is not a valid cookie.</exception>
     public static IEnumerable<SiteCookie> Read(string text, string name, DateTimeOffset now)
     {
         foreach (var (index, whole) in text.Split('\n').Index())
@@ -24,7 +26,7 @@ internal static class CookieFile
                 continue;
             }
 
-            // Editors turn tabs into spaces, and trim the tab before an empty value.
+            // Tolerate edited files: editors turn tabs into spaces, and trim the tab before an empty value.
             var fields = line.Contains('\t', StringComparison.Ordinal)
                 ? line.Split('\t', StringSplitOptions.TrimEntries)
                 : line.Split(' ', 7, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
@@ -43,7 +45,7 @@ internal static class CookieFile
 
             if (expires <= 0 || expires > now.ToUnixTimeSeconds())
             {
-                // Some programs add the port, which cookies ignore.
+                // Remove a port from the domain. Some programs write one, but cookies do not depend on the port.
                 var domain =
                     fields[0].LastIndexOf(':') is > 0 and var colon && colon == fields[0].IndexOf(':', StringComparison.Ordinal)
                         ? fields[0][..colon]

@@ -66,7 +66,7 @@ internal sealed class CrawlCommand
 
     private async Task<int> RunAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
-        // Stop in order when the terminal is closed, so that the temporary files, which contain the site's credentials, are deleted.
+        // Shut down gracefully when the terminal is closed, so that the temporary files, which contain the site's credentials, are deleted.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var hangup = Hangup.Handle(stop.Cancel);
         var request = _what.Read(parsed, _sources.HasMore(parsed));

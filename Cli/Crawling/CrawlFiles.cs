@@ -110,7 +110,9 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         }
     }
 
-    /// <summary>Takes WARC records as gzip members.</summary>
+    /// <summary>
+    /// Writes WARC records, given as gzip members, to the output. They are decompressed if the file's name ends in ".warc".
+    /// </summary>
     public void TakeRecords(ReadOnlyMemory<byte> members)
     {
         if (plan.File!.EndsWith(".warc", StringComparison.OrdinalIgnoreCase))

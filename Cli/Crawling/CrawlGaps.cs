@@ -7,7 +7,9 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Counts all that a crawl has skipped, cut or refused, by reason, and knows the option that changes each.</summary>
+/// <summary>
+/// Counts everything that a crawl has skipped, truncated or refused, by reason. With each reason, it names the option that controls it.
+/// </summary>
 internal sealed class CrawlGaps
 {
     /// <summary>
@@ -45,7 +47,7 @@ internal sealed class CrawlGaps
 
     private readonly Dictionary<(string Reason, string Option), ulong> _counts = [];
 
-    /// <summary>The rows, and their values by field.</summary>
+    /// <summary>The number of rows, and for each field the number of rows that have a value in it.</summary>
     public FieldCounts Fields { get; } = new();
 
     public ulong Results { get; private set; }

@@ -13,7 +13,7 @@ namespace Wetware.Cli.Crawling;
 /// </summary>
 internal sealed class CrawlInputs
 {
-    /// <summary>A retry may change these, because they can be why pages are missing.</summary>
+    /// <summary>The inputs that a retry may change, because their earlier values can be the reason why pages are missing.</summary>
     private static readonly string[] s_remedies =
     [
         "--retry",
@@ -30,7 +30,9 @@ internal sealed class CrawlInputs
 
     private readonly Dictionary<string, string> _digests = new(StringComparer.Ordinal);
 
-    /// <summary>What the releases up to 0.3.3 have stored: one digest of the whole command line.</summary>
+    /// <summary>
+    /// One digest of the whole command line, for comparison with files from releases up to 0.3.3, which stored only this digest.
+    /// </summary>
     private readonly string _commandLine;
 
     /// <param name="parsed">The command line.</param>
@@ -130,7 +132,8 @@ internal sealed class CrawlInputs
     {
         AddSet("--header", fetch.Headers.Where(Login.ChoosesContent).Select(static one => $"{one.Name.ToLowerInvariant()}:{one.Value}"));
 
-        // Any header that does not choose the content counts as a login, as in the digests that are already stored.
+        // Every header counts as a login, except those for content negotiation. This rule must not change, because stored digests depend on
+        // it.
         Add("login", fetch.GivenCookies.Count > 0 || !fetch.Headers.All(Login.ChoosesContent));
         AddSet("--type", fetch.MediaTypes);
         AddSet("--allow-network", fetch.AllowedNetworks);

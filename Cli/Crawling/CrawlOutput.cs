@@ -121,7 +121,10 @@ internal sealed class CrawlOutput
 
         public bool HasRows => Format is ResultFormat.Csv or ResultFormat.Jsonl;
 
-        /// <summary>Whether the output needs the content and the links of unchanged pages. An archive has revisit records for them.</summary>
+        /// <summary>
+        /// Whether the output needs the content and the links of unchanged pages. A WARC archive does not: it stores a revisit record for
+        /// each unchanged page.
+        /// </summary>
         public bool NeedsBodies => Mirror is not null || HasRows;
     }
 }

@@ -97,7 +97,8 @@ internal sealed class CrawlSources
         var seeds = request.Seeds.Select(static url => new CrawlSeed(url)).ToAsyncEnumerable().Concat(listed);
         if (parsed.GetValue(Recrawl) is { } earlier)
         {
-            // An unchanged page yields no links, so all of them must be among the earlier results.
+            // The earlier crawl must be complete. An unchanged page yields no links in a recrawl, so the pages that it links to are known
+            // only from the earlier results.
             if (
                 await RequestTimeout.WithinAsync(timeout, stop => crawls.StatusAsync(earlier, stop), cancellationToken)
                 is not { State: CrawlState.Done }
@@ -110,7 +111,7 @@ internal sealed class CrawlSources
             // earlier crawl, or none if the command names its own. So a page to which nothing links any more is left out.
             var hasOwnStart = request.Seeds.Count > 0 || parsed.GetValue(_list) is not null;
 
-            // The earlier crawl's URLs come first, because the first mention of a URL counts. Crawler traps are left out.
+            // The earlier crawl's URLs come first, because only the first occurrence of a URL is used. Crawler traps are left out.
             seeds = RequestTimeout
                 .WithinAsync(timeout, stop => crawls.ResultsAsync(earlier, 0, stop), cancellationToken)
                 .Where(static result =>

@@ -31,7 +31,7 @@ internal sealed partial class EarlierBodies
 
     public static EarlierBodies OfMirror(string folder) => new(folder);
 
-    /// <summary>Returns null if the file is no WARC file.</summary>
+    /// <summary>Reads the pages of an earlier archive. Returns null if the file is not a WARC file.</summary>
     public static async Task<EarlierBodies?> ReadArchiveAsync(string path, CancellationToken stop)
     {
         var (bodies, urls) = (new EarlierBodies(mirror: null), new HashSet<long>());
@@ -66,7 +66,7 @@ internal sealed partial class EarlierBodies
     public string PlaceOf(string url) =>
         _mirror is not null && CanonicalUrl.TryParse(url, out var parsed) ? new MirrorNames().NameOf(parsed, "text/html") : url;
 
-    /// <summary>Returns null if there is no page in HTML.</summary>
+    /// <summary>The earlier page with a key from <c>PlaceOf</c>; null if no HTML page is stored under that key.</summary>
     public Page? At(string place) =>
         _mirror is null ? _archived.GetValueOrDefault(Row.DigestOf(place))
         : new FileInfo(Path.Join(_mirror, place)) is { Exists: true, LinkTarget: null, Length: > 0 and <= Limits.BodyBytesMax } file

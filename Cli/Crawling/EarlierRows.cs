@@ -62,7 +62,9 @@ internal sealed class EarlierRows
         let record = JsonNode.Parse(line) as JsonObject ?? throw new InvalidDataException()
         select new Func<string, string>(name => ResultWriter.Cell(record[name]));
 
-    /// <summary>A spreadsheet may have saved the file with another separator, and with a title.</summary>
+    /// <summary>
+    /// Parses CSV lines into records. Tolerates another separator and title lines, because a spreadsheet may have saved the file.
+    /// </summary>
     private static IEnumerable<Func<string, string>> CsvRecords(IEnumerable<string> lines)
     {
         var (text, quotes, separator) = (new StringBuilder(), 0, "");
@@ -101,7 +103,7 @@ internal sealed class EarlierRows
 
     private void Add(Func<string, string> cell)
     {
-        // Someone may have added a line with totals.
+        // Skip a line without a URL, such as a line of totals that someone has added, and a line for a URL that gave no page.
         var hasUrls = !_fields.Contains("url", StringComparer.Ordinal);
         if (
             (hasUrls && !cell("url").Contains("://", StringComparison.Ordinal))

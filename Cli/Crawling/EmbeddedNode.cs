@@ -63,7 +63,7 @@ internal sealed class EmbeddedNode : IAsyncDisposable
                 DataFolder = data ?? Path.Combine(self._temporary[0].FullName, "data"),
                 CrawlRenewal = renewal,
                 Listen = [address],
-                // The address is new, so no member of an older cluster can find it.
+                // Found the cluster without waiting for peers. The address is new, so no member of an existing cluster can know it.
                 FoundAfter = TimeSpan.Zero,
                 Crypto = asked.Crypto,
                 Processes = WetwareOptions.Default.Processes with { Engines = [new WasmtimeEngine()] },

@@ -11,7 +11,7 @@ internal sealed class FieldCounts
     /// <summary>The most fields that are counted, which is as many as selectors can define. A page handler can produce more.</summary>
     private const int FieldsMax = 128;
 
-    /// <summary>URLs of empty rows that the summary names. The list of missing URLs has all.</summary>
+    /// <summary>The maximum number of URLs with empty rows that the summary names. The list of missing URLs contains all of them.</summary>
     private const int EmptyUrlsMax = 10;
 
     public ulong Rows { get; private set; }

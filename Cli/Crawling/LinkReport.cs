@@ -125,7 +125,8 @@ internal sealed class LinkReport(CrawlRequest request)
                     last.FinalUrl == item.Url ? reason : $"{reason}, at {last.FinalUrl}",
                     new(StringComparer.Ordinal)
                 );
-                // A sitemap is not among the links of its index.
+                // Record the referrer of a broken sitemap here. The second pass would miss it, because the result of a sitemap index does
+                // not list its sitemaps as links.
                 target.Referrers.UnionWith(item is { Depth: 0, Referrer.Length: > 0 } ? [item.Referrer] : []);
             }
         }

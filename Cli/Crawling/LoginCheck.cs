@@ -11,7 +11,7 @@ namespace Wetware.Cli.Crawling;
 /// </summary>
 internal sealed class LoginCheck(CrawlRequest request)
 {
-    /// <summary>Pages among which the probes are chosen. Later ones are only counted.</summary>
+    /// <summary>The maximum number of fetched pages that are remembered as candidates for probes. Later pages are only counted.</summary>
     private const int CandidatesMax = 100_000;
 
     /// <summary>
@@ -25,7 +25,9 @@ internal sealed class LoginCheck(CrawlRequest request)
     private readonly List<PageItem> _denied = [];
     private long _pages;
 
-    /// <summary>The results whose meaning depends on the check.</summary>
+    /// <summary>
+    /// The results of the denied requests. The check decides whether they are forbidden pages or were caused by an expired login.
+    /// </summary>
     public IReadOnlyList<PageItem> Denied => _denied;
 
     /// <summary>Whether a result may show a lost login. Laravel answers an expired session with 419, and IIS with 440.</summary>

@@ -6,22 +6,22 @@ namespace Wetware.Cli.Crawling;
 /// </summary>
 internal enum MissingKind
 {
-    /// <summary>It needs no row: it only leads to other pages.</summary>
+    /// <summary>The URL needs no row in the output, because its page only leads to other pages.</summary>
     Skipped,
 
-    /// <summary>The site has given a final answer such as 404, or a rule of the user excludes it.</summary>
+    /// <summary>The site has given a final answer such as 404, or a rule of the user excludes the URL.</summary>
     Answered,
 
-    /// <summary>It has a row without any value.</summary>
+    /// <summary>The URL has a row, but all its fields are empty.</summary>
     Empty,
 
-    /// <summary>It has a failure that is usually temporary.</summary>
+    /// <summary>The request has failed for a reason that is usually temporary.</summary>
     Outage,
 
     /// <summary>The site did not accept the login.</summary>
     Login,
 
-    /// <summary>It has any other failure.</summary>
+    /// <summary>The request has failed for any other reason.</summary>
     Failed,
 
     /// <summary>One of its rows lacks a required field.</summary>

@@ -51,7 +51,8 @@ internal sealed class MissingRows(CrawlRequest request)
             // No node has completed a fetch of the URL.
             FetchProblem.None when item.Status == 0 => MissingKind.Outage,
             var problem when RetryPolicy.MayPass(problem, item.Status) => MissingKind.Outage,
-            // Many sites answer 403, or their home page, for a file that they do not have.
+            // The crawler has only guessed this URL, so its failure is not a loss. Many sites answer with 403 or their home page for a file
+            // that they do not have.
             _ when item.IsGuess => MissingKind.Answered,
             _ => MissingKind.Failed,
         };
@@ -112,14 +113,14 @@ internal sealed class MissingRows(CrawlRequest request)
             return null;
         }
 
-        // A page can link to any JSON, such as its manifest.
+        // A linked JSON file without the list of items is not an error, because a page can link to unrelated JSON, such as its manifest.
         var isOtherJson = error == Scraper.NoList && item.Depth > 0 && !IsNamed(item.Url);
         if (error is not ("" or PageReport.NoIndex) && !isOtherJson)
         {
             return new(item, error == SelectorProcessor.NoBody ? MissingKind.Outage : MissingKind.Failed, error);
         }
 
-        // An API gateway says "try again" in JSON or plain text.
+        // A response in JSON or plain text may be an error message in place of the page, such as "try again" from an API gateway.
         var isMessage = item.ContentType is "text/plain" or "application/json" && request.Extract.Each.Length == 0;
         return !_hasFields ? null
             : !Extracts(item.FinalUrl) ? new(item, MissingKind.Skipped, "it does not match --extract-on")

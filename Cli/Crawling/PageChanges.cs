@@ -27,7 +27,10 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     private readonly List<(MissingUrl Lost, MissingUrl? Otherwise, uint Links)> _deadEnds = [];
     private readonly List<(MissingUrl Page, long Body, long Title, PageRows Now, PageRows Before)> _changed = [];
 
-    /// <summary>For each shape of URL, the most links of a page without values.</summary>
+    /// <summary>
+    /// For each URL shape (a pattern that URLs such as /page-1 and /page-2 share), the highest number of links on a page without extracted
+    /// values.
+    /// </summary>
     private readonly Dictionary<string, uint> _listLinks = new(StringComparer.Ordinal);
     private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _diverted = [];
 

@@ -1,10 +1,13 @@
 namespace Wetware.Cli.Crawling;
 
 /// <summary>A fixed-size summary of the rows of one URL, by which two runs are compared.</summary>
-/// <param name="Digest">Equal for equal rows, in any order.</param>
+/// <param name="Digest">A hash of the rows that does not depend on their order.</param>
 /// <param name="Values">The number of values that are not empty.</param>
-/// <param name="Characters">Their length.</param>
-/// <param name="Marks">For each of the first fields of the last row, two flags and 14 bits of its digest; 0 if it is empty.</param>
+/// <param name="Characters">The total length of the values in characters.</param>
+/// <param name="Marks">
+/// 16 bits for each of the first eight fields of the last row: whether the field has a value, whether that value has digits, and 14 bits of
+/// its digest. All 16 are 0 for an empty field.
+/// </param>
 internal readonly record struct PageRows(long Digest, int Values, long Characters, UInt128 Marks)
 {
     public const int MarksMax = 8;
@@ -20,7 +23,7 @@ internal readonly record struct PageRows(long Digest, int Values, long Character
             row.Values.Take(MarksMax).Aggregate(UInt128.Zero, static (all, one) => (all << MarkBits) | MarkOf(one))
         );
 
-    /// <summary>Whether a field has the same value in both.</summary>
+    /// <summary>Whether at least one field has the same non-empty value in this summary and in <c>other</c>.</summary>
     public bool SharesValueWith(PageRows other)
     {
         for (var place = 0; place < MarksMax; place++)
@@ -36,7 +39,7 @@ internal readonly record struct PageRows(long Digest, int Values, long Character
 
     public ushort MarkAt(int place) => (ushort)(Marks >> (place * MarkBits));
 
-    /// <summary>Whether the field at a place has a value without digits.</summary>
+    /// <summary>Whether the field at a position of <c>Marks</c> has a value that contains no digits.</summary>
     public bool HasWordsAt(int place) => (MarkAt(place) & (Present | Digits)) == Present;
 
     private static ushort MarkOf(string value) =>

@@ -25,7 +25,9 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     /// </summary>
     public Action? Idle { get; init; }
 
-    /// <summary>Whether the results go to a place that remembers where to continue.</summary>
+    /// <summary>
+    /// Whether the export records its own progress, so that repeating the same command continues it without <c>--from</c>.
+    /// </summary>
     public bool IsResumable { get; init; }
 
     /// <param name="client">A connected client. The caller still owns it.</param>
@@ -78,7 +80,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
             while (true)
             {
                 _guard.Check(client);
-                // The state comes first: a crawl that has ended gets no more results.
+                // Read the crawl's state before its results. If the crawl had already ended, the results that are read next are complete.
                 var crawls = client.Session.Crawls;
                 var isLast =
                     Idle is null

@@ -16,7 +16,7 @@ internal sealed class ResumeMarker(string folder)
     private readonly string _path = Path.Combine(folder, "unfinished-crawl");
 
     /// <summary>The crawl that an earlier run has left unfinished; null if there is none.</summary>
-    /// <exception cref="WetwareOptionsException">It has other inputs.</exception>
+    /// <exception cref="WetwareOptionsException">The unfinished crawl was started with different inputs.</exception>
     public ulong? FindUnfinished(CrawlInputs inputs) =>
         Read() is not { Inputs: not Starting } known ? null
         : inputs.ChangesFrom(known.Inputs, isRetry: false) is not { } changes ? known.Id

@@ -58,7 +58,7 @@ internal sealed class RetryFile : IDisposable
                 );
             }
 
-            // The checksum is at the end.
+            // Read to the end of the stream, so that the gzip checksum is verified.
             reader.BaseStream.CopyTo(Stream.Null);
         }
         catch (Exception failure) when (failure is InvalidDataException or EndOfStreamException or FormatException)

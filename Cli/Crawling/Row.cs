@@ -6,7 +6,9 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>The values of a row in the order of its fields, as a result or a file has them. One that is missing or blank is empty.</summary>
+/// <summary>
+/// The values of one row in field order, read from a crawl result or from an output file. A missing or blank value becomes an empty string.
+/// </summary>
 internal sealed class Row(IEnumerable<string> cells)
 {
     public string[] Values { get; } = [.. cells.Select(static cell => IsBlank(cell) ? "" : CsvCells.Trim(cell))];

@@ -34,7 +34,8 @@ internal sealed class RowAudit
         _totals = new(Row.NamesOf(_fields));
         _required = [.. Row.NamesOf(_fields).Index().Where(one => _rules.Required.Contains(one.Item)).Select(static one => one.Index)];
 
-        // If the user has chosen an accepted drop, single pages are not compared: they count only towards that drop.
+        // With --accept-drop, pages are not compared one by one with the earlier output. Only the totals are checked against the accepted
+        // drop.
         _changes = earlier is null || _rules.Drop is not null ? null : new(earlier, _missing, plan.Request.Extract.Each.Length == 0);
         _bodyChanges = bodies is null || _rules.Drop is not null ? null : new(bodies);
         _walls = _rules.Drop is { IsPercent: true, Amount: 100 } ? null : new(plan.Request, _missing);
@@ -52,7 +53,7 @@ internal sealed class RowAudit
     /// <summary>The URLs that do not count as lost, but look suspicious, so that a retry should fetch them again.</summary>
     public IEnumerable<string> Doubted => (_changes?.Doubted ?? []).Concat(_walls?.Doubted ?? []);
 
-    /// <summary>What the user must know, with the options that accept it.</summary>
+    /// <summary>The messages for the user about losses and failed checks, with the options that would accept them.</summary>
     public IEnumerable<string> Notes =>
         _lost
             .Select(one => $"lost {Urls(one.Value)}{Explain(one.Key)}")

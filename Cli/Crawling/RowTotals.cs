@@ -9,7 +9,7 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
     /// <summary>The fewest characters that a field must have had in total, for a drop in its length to count.</summary>
     private const ulong CharactersMin = 2000;
 
-    /// <summary>Distinct values of a field that are counted.</summary>
+    /// <summary>The maximum number of distinct values that are counted for each field.</summary>
     private const int VarietyMax = 1000;
 
     private static readonly Allowance s_usual = new(20, IsPercent: true);
@@ -55,13 +55,14 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
             }
         }
 
-        // A block page with a heading yields values, but the same ones for every URL.
+        // Compare the number of distinct rows too. A block page can yield values, such as its heading, but they are the same for every URL.
         if (IsSharp((ulong)earlier._distinct.Count, (ulong)_distinct.Count))
         {
             return $"the distinct rows fell from {earlier._distinct.Count} to {_distinct.Count}";
         }
 
-        // A site that has noticed the crawl can write "Log in" for every price.
+        // Compare the number of distinct values in each field. A site that has noticed the crawl can write "Log in" in place of every
+        // price.
         foreach (var (i, name) in names.Index())
         {
             var (before, now) = ((ulong)earlier._variety[i].Count, (ulong)_variety[i].Count);

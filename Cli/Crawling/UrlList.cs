@@ -10,20 +10,20 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Reads start URLs as people save them: one a line, or in a column of a spreadsheet's file. A line that is no URL is reported with its
-/// text, and never becomes another URL.
+/// Reads start URLs from a file with one URL per line, or from a column of a CSV file. A line that is not a URL is reported with its text,
+/// and is never reinterpreted as a different URL.
 /// </summary>
 /// <param name="name">The name of the file, for messages.</param>
-/// <param name="note">Takes a line for the user.</param>
+/// <param name="note">Receives messages for the user.</param>
 internal sealed partial class UrlList(string name, Action<string> note)
 {
     /// <summary>The longest line, in characters, including the columns other than the URL.</summary>
     private const int LineCharactersMax = 64 << 10;
 
-    /// <summary>Lines from which the layout is read, and that are read at a time.</summary>
+    /// <summary>The number of lines that are read at a time. The layout of the list is detected from the first batch.</summary>
     private const int SampleLines = 200;
 
-    /// <summary>Skipped lines that are named. Further ones are only counted.</summary>
+    /// <summary>The maximum number of skipped lines that are reported individually. Further lines are only counted.</summary>
     private const int NotesMax = 20;
     private const int QuotedCharactersMax = 120;
 
@@ -45,10 +45,10 @@ internal sealed partial class UrlList(string name, Action<string> note)
     /// <summary>A text without the user and password of its URLs.</summary>
     public static string WithoutPasswords(string text) => UserInfo().Replace(text, "//***@");
 
-    /// <exception cref="WetwareOptionsException">The list is no text, is ambiguous, or has a bad line.</exception>
+    /// <exception cref="WetwareOptionsException">The list is not text, is ambiguous, or has a bad line.</exception>
     public async IAsyncEnumerable<CrawlSeed> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // A read from a terminal does not end when it is cancelled, so its enumerator cannot be disposed then.
+        // The enumerator is deliberately never disposed: a read from a terminal continues after cancellation, and may still be using it.
         var batches = Read(TextFile.Lines(input, name, LineCharactersMax)).Chunk(SampleLines).GetEnumerator();
         while (await Task.Run(MoveNext, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false))
         {
@@ -88,7 +88,7 @@ internal sealed partial class UrlList(string name, Action<string> note)
                 }
             }
 
-            // Joined files repeat their header.
+            // Skip repeated header lines, which occur in concatenated files.
             foreach (var (number, text) in batch.Where(one => !head.Contains(one.Text, StringComparer.Ordinal)))
             {
                 if (Parse(text, layout, out var reason) is { } url)
@@ -109,7 +109,10 @@ internal sealed partial class UrlList(string name, Action<string> note)
         }
     }
 
-    /// <summary>The lines with content. A quoted cell can span lines, but a stray quote must not swallow those with URLs.</summary>
+    /// <summary>
+    /// The non-empty records of the list, with their line numbers. A quoted cell can span lines, but a stray quote must not swallow the
+    /// following lines that contain URLs.
+    /// </summary>
     private static IEnumerable<(long Number, string Text)> Records(IEnumerable<string> lines)
     {
         var (number, open) = (0L, ((long Number, string Text)?)null);
@@ -144,7 +147,10 @@ internal sealed partial class UrlList(string name, Action<string> note)
         }
     }
 
-    /// <summary>The part of a line that would belong to an open quote: up to a quote before a separator, or else all.</summary>
+    /// <summary>
+    /// The part of a line that would continue a quoted cell from the previous line: the text up to a closing quote that a separator
+    /// follows, or else the whole line.
+    /// </summary>
     private static string RestOfCell(string line) =>
         line.Replace("\"\"", "", StringComparison.Ordinal).Split('"', 2) is [var inside, [var next, ..]]
         && UrlListLayout.Separators.Contains(next, StringComparison.Ordinal)
@@ -174,7 +180,10 @@ internal sealed partial class UrlList(string name, Action<string> note)
         return reason.Length == 0 ? url!.Text : null;
     }
 
-    /// <summary>As in a browser: https, except for addresses, localhost, and other ports.</summary>
+    /// <summary>
+    /// Adds a scheme to a URL without one, as a browser does: http for IP addresses, localhost and ports other than 443, and otherwise
+    /// https.
+    /// </summary>
     private static string WithScheme(string text) =>
         CanonicalUrl.TryParse("https://" + text, out var url)
         && (

@@ -33,7 +33,7 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
             .TakeWhile(static line => !HasUrl(WithoutComment(line)) && !line.Contains(":/", StringComparison.Ordinal))
             .ToArray();
         head = head.Length <= HeadLinesMax && head.Length < sample.Count ? head : [];
-        // Before the URL, as in "Item #1,https://example.org", a # starts no comment.
+        // Remove trailing comments, but only if a URL remains. In "Item #1,https://example.org", the # does not start a comment.
         var rows = sample
             .Skip(head.Length)
             .Select(static line => WithoutComment(line) is var bare && HasUrl(bare) ? bare : line)
@@ -83,7 +83,7 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
             return declared[4..];
         }
 
-        // A tab can be inside a cell of a file whose header shows another separator.
+        // Tabs normally separate the columns. But if the header has no tab and uses another separator, a tab is just part of a cell.
         var isOverruled =
             head is [.., var titles]
             && !titles.Contains('\t', StringComparison.Ordinal)
@@ -128,7 +128,7 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
             || others.Exists(HasScheme)
         );
 
-    /// <summary>Whether what follows the first separator is more of a path, or a parameter.</summary>
+    /// <summary>Whether the text after the first separator looks like the rest of a URL: more of its path, or a parameter.</summary>
     private static bool ContinuesUrl(string row, string separator) => UrlRest().IsMatch(row.Split(separator, 2)[^1]);
 
     private static int ColumnOf(List<string> titles, List<string> first, string name, string? column) =>

@@ -2,10 +2,13 @@ using Wetware.Crawler;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>Tells from their URLs which pages are of one kind.</summary>
+/// <summary>Groups pages of the same kind by the pattern of their URLs.</summary>
 internal static class UrlShape
 {
-    /// <summary>Equal for siblings: "/p/red" and "/p/blue", or "/page-1" and "/page-2", but not "/about" and "/contact".</summary>
+    /// <summary>
+    /// Returns a key that is equal for pages of the same kind: for "/p/red" and "/p/blue", or "/page-1" and "/page-2", but not for "/about"
+    /// and "/contact".
+    /// </summary>
     public static string Of(CanonicalUrl url)
     {
         var segments = url.Path.ToString().Split('/', StringSplitOptions.RemoveEmptyEntries);

@@ -14,7 +14,7 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
     /// <summary>The fewest URLs with the same response for that to count as a sign of a wall.</summary>
     private const int AlikeMin = 3;
 
-    /// <summary>The fewest pages with links from which it is concluded that links are usual.</summary>
+    /// <summary>The minimum number of pages with links that is needed to conclude that similar pages normally have links.</summary>
     private const int LinkedMin = 2;
 
     /// <summary>The smallest size, in bytes, of a page that is assumed to be made from the site's template.</summary>
@@ -32,7 +32,9 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
     private readonly List<Suspect> _suspects = [];
     private bool _hasValues;
 
-    /// <summary>The URLs that a retry should ask for again, because they lack links and values, although that proves nothing.</summary>
+    /// <summary>
+    /// The URLs that a retry should fetch again. Their pages lack links and values, which is suspicious but does not prove a wall.
+    /// </summary>
     public IEnumerable<string> Doubted =>
         _suspects
             .Where(one => _fields > 0 && one.IsBare && one.Values < Math.Max(1, one.Family.ValuesMax))
@@ -62,7 +64,8 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
         site.Take(isLinked && rows.Values > 0, isBare && isFull);
         family.Take(isLinked, rows.Values, item.Length);
 
-        // With --each, a page with links and without items is an empty list.
+        // A page with links is suspect only if it should give one row and lacks values. With --each, a page with links and without items is
+        // just an empty list.
         if (!isBare && (isFull || !_hasOneRowEach || !missing.Extracts(item.FinalUrl)))
         {
             return false;
@@ -115,7 +118,8 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
 
     private bool IsBare(PageItem item)
     {
-        // The scraper itself tells an empty list in JSON from a message.
+        // A short JSON response without items is not judged here, because the scraper already distinguishes an empty list from an error
+        // message.
         var isList = request.Extract.Each.StartsWith('$') && item.Title.Length == 0 && item.Length <= WaitingRooms.MessageBytesMax;
         var isText = ContentType.IsHtml(item.ContentType) || ContentType.IsJson(item.ContentType) || item.ContentType == "text/plain";
         var hasOnlyAssets = _fields == 0 && item.Links <= AssetsMax && (request.Fetch.Follow & LinkKinds.Assets) != 0;
@@ -133,7 +137,7 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
             select names.Key,
         ];
 
-    /// <summary>Says why a page is a wall; null if it is none.</summary>
+    /// <summary>Says why a page is a wall; null if it is not a wall.</summary>
     /// <param name="page">The page.</param>
     /// <param name="sharesBody">Whether other URLs have the same bytes.</param>
     /// <param name="sharesLook">Whether they have the same title and values, as walls with a reference number do.</param>
@@ -170,7 +174,9 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
         private long _linked;
         private long _bare;
 
-        /// <summary>Whether nine in ten of its pages with values have links.</summary>
+        /// <summary>
+        /// Whether the site's pages normally have navigation links: at least nine in ten of the pages with extracted values have links.
+        /// </summary>
         public bool HasNavigation => _linked >= LinkedMin && 9 * _bare <= _linked;
 
         public void Take(bool isLinked, bool isBare)
@@ -185,7 +191,7 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
     {
         public int ValuesMax { get; private set; }
 
-        /// <summary>The pages with links.</summary>
+        /// <summary>The number of pages that have links.</summary>
         public long Linked { get; private set; }
 
         /// <summary>The fewest extracted values on a page that has both links and values; 0 if there is no such page.</summary>

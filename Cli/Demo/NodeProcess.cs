@@ -15,7 +15,10 @@ internal sealed class NodeProcess : IDisposable
     private readonly bool _isInsecure;
     private Process? _process;
 
-    /// <summary>Has the log open until the process has ended. Until then, Windows lets nobody else write or delete it.</summary>
+    /// <summary>
+    /// The task that writes the node's log file. It keeps the file open until the process has ended, and on Windows nobody else can write
+    /// or delete the file until then.
+    /// </summary>
     private Task _logging = Task.CompletedTask;
 
     /// <param name="name">The name of the node in the output.</param>

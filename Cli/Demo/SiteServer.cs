@@ -56,7 +56,7 @@ internal sealed class SiteServer : IAsyncDisposable
         return new SiteServer(app, new Uri(address + "/"), behavior);
     }
 
-    /// <summary>Makes the pages that fail at first fail again.</summary>
+    /// <summary>Resets the site, so that the pages which answer 503 to their first requests do so again.</summary>
     public void StartOver() => _behavior?.StartOver();
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();

@@ -11,7 +11,9 @@ namespace Wetware.Cli.Demo;
 /// </summary>
 internal static class SiteWalk
 {
-    /// <summary>The demo's site is on this host, or is the user's own.</summary>
+    /// <summary>
+    /// The fetch settings. They allow loopback and private addresses, because the demo's site is on this host or belongs to the user.
+    /// </summary>
     public static FetchSettings Settings { get; } = new() { AllowedNetworks = ["loopback", "private"] };
 
     public static async Task<IReadOnlySet<string>> WalkAsync(Uri root, ulong pages, CancellationToken cancellationToken)

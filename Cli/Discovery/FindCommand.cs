@@ -31,7 +31,8 @@ internal static class FindCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                // Nodes answer in any order, which a watch must not take for a change.
+                // With --watch, collect the lines so that they can be sorted. Nodes answer in any order, and a different order must not
+                // look like a change.
                 var watched = new List<string>();
                 Action<string> print = RepeatedList.IsAsked(parsed) ? watched.Add : Console.WriteLine;
                 var code = await RunAsync(

@@ -139,7 +139,7 @@ internal static class ListCommand
             }
             catch (WetwareException failure) when (failure.IsTransient)
             {
-                // The query reports the loss of the node, and continues with another one.
+                // Ignore the failure here. The query that follows reports the loss of the node, and continues with another node.
                 return MemberIds.None;
             }
         }

@@ -1,6 +1,6 @@
 namespace Wetware.Cli.Export;
 
-/// <summary>For whom a CSV file is written.</summary>
+/// <summary>How the values of a CSV file are escaped.</summary>
 internal enum CsvMode
 {
     /// <summary>Cells that a spreadsheet would read as formulas get an apostrophe in front, and control characters are escaped.</summary>

@@ -10,14 +10,14 @@ namespace Wetware.Cli.Export;
 internal static class CsvText
 {
     /// <summary>
-    /// The characters after which a spreadsheet may start a new cell. One that splits at semicolons or tabs ignores our quotes, even around
-    /// a line end.
+    /// The characters after which a spreadsheet may start a new cell. A spreadsheet that splits at semicolons or tabs ignores the quotes
+    /// around a value, even if the value contains a line break.
     /// </summary>
     private const string Breaks = ";\t\r\n";
 
     public static string Header(IEnumerable<string> names, CsvMode mode) => (mode == CsvMode.Excel ? "\uFEFF" : "") + Row(names, mode);
 
-    /// <summary>Readers skip an empty line, so a single empty cell has quotes.</summary>
+    /// <summary>Formats one row. A row with a single empty cell is written as two quotes, because CSV readers skip empty lines.</summary>
     public static string Row(IEnumerable<string> cells, CsvMode mode = CsvMode.Safe) =>
         (string.Join(',', cells.Select(text => Quote(mode == CsvMode.Raw ? text : Guard(text)))) is { Length: > 0 } line ? line : "\"\"")
         + "\r\n";

@@ -28,7 +28,7 @@ internal sealed class FolderSink : IResultSink
     /// <param name="format">The format.</param>
     /// <param name="source">Describes the crawl and the filters. An export continues only with the same ones.</param>
     /// <param name="fileBytes">The size from which the next result starts a new file.</param>
-    /// <param name="header">The first bytes of a file with a name.</param>
+    /// <param name="header">Returns the header for a new file, given its name.</param>
     /// <param name="incarnation">
     /// The id of the cluster's history, which a restore or recovery changes; zero if unknown. After such a change, the same offsets stand
     /// for other results.

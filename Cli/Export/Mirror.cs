@@ -27,7 +27,7 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
     /// <summary>The responses that were left out, because their files would be wrong.</summary>
     public ulong Incomplete { get; private set; }
 
-    /// <summary>The number of those left-out responses whose crawl results report no error.</summary>
+    /// <summary>The number of responses in <c>Incomplete</c> whose crawl results report no error.</summary>
     public ulong Unreadable { get; private set; }
 
     /// <summary>The references that, by their extensions, name assets which the mirror lacks.</summary>
@@ -127,7 +127,8 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
         text =
             type == "text/css" ? rewriter.RewriteStyle(text) : rewriter.RewritePage(text, type == "text/html" ? Markup.Html : Markup.Xml);
 
-        // A file has no header that names its encoding. A byte order mark does, and overrules what the text declares.
+        // A file on disk has no Content-Type header, so non-ASCII text gets a byte order mark. Browsers let the mark override any encoding
+        // that the text declares.
         return Encoding.UTF8.GetBytes(Ascii.IsValid(text) ? text : "\uFEFF" + text);
     }
 }

@@ -11,7 +11,10 @@ namespace Wetware.Cli.Export;
 /// </summary>
 internal sealed class MirrorNames
 {
-    /// <summary>Bytes of a name before its hash, and of the folders above a file. Common file systems allow 255 and 1,024.</summary>
+    /// <summary>
+    /// The maximum length in bytes of a file name without its hash suffix. The next constant limits the path of the file's folder. Common
+    /// file systems allow 255 bytes for a name and 1,024 for a path.
+    /// </summary>
     private const int NameBytesMax = 150;
     private const int FoldersBytesMax = 500;
     private const int ExtensionCharactersMax = 8;
@@ -19,7 +22,10 @@ internal sealed class MirrorNames
     /// <summary>For each path so far, the hash of the file's URL; empty for a folder.</summary>
     private readonly Dictionary<string, string> _owners = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The path below the folder, with slashes. A hash of the URL tells names apart that would be equal.</summary>
+    /// <summary>
+    /// The relative path of a URL's file in the mirror, with forward slashes. If two URLs would get the same name, a hash of the URL is
+    /// added.
+    /// </summary>
     public string NameOf(CanonicalUrl url, string mediaType)
     {
         var segments = url.Path.ToString().Split('/')[1..].Select(Uri.UnescapeDataString).ToList();
@@ -65,7 +71,10 @@ internal sealed class MirrorNames
             _ => null,
         };
 
-    /// <summary>A name of letters, digits and harmless signs. It never has an at sign, which marks what this class adds.</summary>
+    /// <summary>
+    /// Reduces a name to letters, digits and harmless punctuation. The result never contains "@", which is reserved for the suffixes that
+    /// this class adds.
+    /// </summary>
     private static string Safe(string name)
     {
         var (safe, bytes) = (new StringBuilder(), 0);

@@ -17,7 +17,7 @@ internal sealed class OutputFile : IDisposable
     private string? _temporary;
 
     /// <param name="path">The file. If it is a link, its target is replaced.</param>
-    /// <param name="model">The file whose permissions it gets, if that exists; null for the one that it replaces.</param>
+    /// <param name="model">A file whose permissions are copied, if it exists; null to copy those of the replaced file.</param>
     /// <exception cref="IOException">It cannot be written, or another command writes it.</exception>
     public OutputFile(string path, string? model = null)
     {
@@ -45,7 +45,8 @@ internal sealed class OutputFile : IDisposable
             throw new DirectoryNotFoundException($"the folder of {path} does not exist");
         }
 
-        // The name is fixed, so it locks out a second command, and the next run reuses what a killed one has left.
+        // The temporary name is always the same. So a second command cannot write the same output concurrently, and the next run reuses the
+        // file that a killed run has left.
         _temporary = Hidden(_target, "new");
         if (new FileInfo(_temporary).LinkTarget is not null)
         {
@@ -64,13 +65,13 @@ internal sealed class OutputFile : IDisposable
 
     public bool IsAtomic { get; }
 
-    /// <summary>The file that is replaced, without links.</summary>
+    /// <summary>The path of the file that is replaced, with symbolic links resolved.</summary>
     public string Target => _target;
 
     /// <summary>The stream of the file. Do not use it if the output is standard output.</summary>
     public Stream Stream => _file!;
 
-    /// <summary>A hidden file beside another one.</summary>
+    /// <summary>The path of a hidden file with the given extension, in the same folder as <c>path</c>.</summary>
     public static string Hidden(string path, string extension) =>
         Path.Join(Path.GetDirectoryName(path), $".{Path.GetFileName(path)}.{extension}");
 
@@ -88,7 +89,7 @@ internal sealed class OutputFile : IDisposable
         }
     }
 
-    /// <summary>Makes the file durable under its name, with a suffix if it must not replace the earlier one.</summary>
+    /// <summary>Syncs the file, and renames it to its final name plus <c>suffix</c>. With a suffix, the earlier file is kept.</summary>
     public void Commit(string suffix = "")
     {
         _file?.Flush();

@@ -10,7 +10,7 @@ internal sealed class Redirects(UrlNormalization normalization)
     private const int StepsMax = 20;
     private readonly Dictionary<string, string> _targets = new(StringComparer.Ordinal);
 
-    /// <summary>The text by which the crawl tells URLs apart.</summary>
+    /// <summary>The deduplication key of a URL under the crawl's normalization rules.</summary>
     public string KeyOf(string url) =>
         normalization != UrlNormalization.None && CanonicalUrl.TryParse(url, out var parsed) ? parsed.Key(normalization) : url;
 

@@ -42,7 +42,7 @@ internal static class ResultLines
         ("itemError", item => item.ExtractError.Length > 0 ? item.ExtractError : null),
     ];
 
-    /// <summary>For JSON within a cell, which escapes control characters by itself.</summary>
+    /// <summary>Serializer options with minimal escaping, for JSON inside a CSV cell. Control characters are still escaped.</summary>
     public static JsonSerializerOptions Readable { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static IEnumerable<string> Columns => s_fields.Select(one => one.Name).Prepend("offset");
@@ -56,7 +56,7 @@ internal static class ResultLines
                 .. Lists(item),
             ]).ToJsonString() + "\n",
             ResultFormat.Csv => $"{offset},{CsvText.Row(s_fields.Select(one => one.Of(item)?.ToString() ?? ""), csv)}",
-            // A site must not be able to send commands to a terminal.
+            // Replace control characters, so that a site cannot send escape sequences to the terminal.
             _ => string.Concat(Text(item).Select(one => char.IsControl(one) ? ' ' : one)) + "\n",
         };
 

@@ -25,7 +25,10 @@ internal sealed class ResultWriter(ResultFormat format, CsvMode csv, IReadOnlyLi
     public string Of(ulong offset, PageItem page) =>
         isItems ? string.Concat(page.Items.Select(item => Line(page, item))) : ResultLines.Of(format, csv, offset, page);
 
-    /// <summary>A list is JSON in its cell, so that its values stay apart whatever they contain.</summary>
+    /// <summary>
+    /// Formats a value as a CSV cell. A list is written as a JSON array, so that its entries stay distinct whatever characters they
+    /// contain.
+    /// </summary>
     public static string Cell(JsonNode? value) =>
         value is JsonObject or JsonArray ? value.ToJsonString(ResultLines.Readable) : value?.ToString() ?? "";
 

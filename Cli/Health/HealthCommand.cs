@@ -15,7 +15,9 @@ namespace Wetware.Cli.Health;
 /// <summary><c>ww health</c>: one line and an exit code for probes and scripts, and the whole cluster for people.</summary>
 internal static class HealthCommand
 {
-    /// <summary>The largest answer over HTTP. That of a cluster grows with the square of its members.</summary>
+    /// <summary>
+    /// The maximum size in bytes of an HTTP response. The health report of a cluster grows with the square of the number of members.
+    /// </summary>
     private const int AnswerBytesMax = 16 << 20;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);

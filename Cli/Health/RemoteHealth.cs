@@ -16,7 +16,7 @@ internal static class RemoteHealth
     public static HealthReport Of(IReadOnlyList<GroupStatus> groups) =>
         new(groups.SelectMany(static group => group.Conditions).ToList() is [_, ..] sent ? sent : [.. groups.SelectMany(ConditionsOf)]);
 
-    /// <summary>Decodes an answer of <c>/readyz</c> without a header for the state.</summary>
+    /// <summary>Derives the state from the status and body of a <c>/readyz</c> response that has no state header.</summary>
     public static HealthState StateOf(bool isOk, string body) =>
         isOk ? (body.Contains(NoCommands, StringComparison.Ordinal) ? HealthState.RefusingWrites : HealthState.Ready)
         : body.StartsWith(ConditionText.NoLeader, StringComparison.Ordinal) ? HealthState.NoLeader

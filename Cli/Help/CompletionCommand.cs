@@ -5,7 +5,9 @@ using Wetware.Cli.ConsoleIO;
 
 namespace Wetware.Cli.Help;
 
-/// <summary><c>ww completion</c>: scripts for shells. They ask <c>ww</c> at each key press, so they outlast upgrades.</summary>
+/// <summary>
+/// <c>ww completion</c>: scripts for shells. The scripts call <c>ww</c> for each completion, so they stay valid after an upgrade.
+/// </summary>
 internal static class CompletionCommand
 {
     private const string Bash = """

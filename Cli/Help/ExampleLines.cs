@@ -2,7 +2,9 @@ using System.CommandLine;
 
 namespace Wetware.Cli.Help;
 
-/// <summary>The examples of commands, from the folder Examples: a command line in each row, and a comment before some.</summary>
+/// <summary>
+/// The examples in the help, read from the folder Examples. Each is one command line, optionally preceded by a comment line.
+/// </summary>
 internal static class ExampleLines
 {
     private const string Folder = "Examples/";
@@ -13,7 +15,9 @@ internal static class ExampleLines
     /// <summary>All examples, each with the comment before it, or an empty one.</summary>
     public static IReadOnlyList<(string Comment, string Line)> All => field ??= [.. Read()];
 
-    /// <summary>The rows for the help of a command. A group shows the first example of its first commands.</summary>
+    /// <summary>
+    /// The example lines for the help of a command. A group of commands shows one example for each of its first few subcommands.
+    /// </summary>
     public static IEnumerable<string> Of(string path, Command command)
     {
         var own = All.Where(example =>

@@ -7,7 +7,7 @@ namespace Wetware.Cli.Help;
 /// <summary><c>ww help</c>: the help of a command, and the references that are made from it.</summary>
 internal static class HelpCommand
 {
-    /// <param name="tasks">Returns the headings of the top help, each with the names of its commands.</param>
+    /// <param name="tasks">Returns the headings of the top-level help, each with the names of its commands.</param>
     public static Command Create(Func<ILookup<string, string>> tasks)
     {
         var words = new Argument<string[]>("command") { Description = "Such as 'queue pub'.", Arity = ArgumentArity.ZeroOrMore };

@@ -18,11 +18,14 @@ internal sealed class HelpText(int width)
 
     private readonly StringBuilder _text = new();
 
-    /// <summary>The width of the terminal. A pipe gets each entry in one line, for grep.</summary>
+    /// <summary>
+    /// The width of the terminal in columns. It is unlimited for redirected output, so that grep finds each entry on one line, and for a
+    /// very narrow terminal.
+    /// </summary>
     public static int Width => Console.IsOutputRedirected || Console.WindowWidth < 60 ? int.MaxValue : Console.WindowWidth - 1;
 
     /// <param name="page">The command.</param>
-    /// <param name="tasks">The headings of the top help, each with the names of its commands.</param>
+    /// <param name="tasks">The headings of the top-level help, each with the names of its commands.</param>
     public string Of(ManualPage page, ILookup<string, string> tasks)
     {
         var (command, paragraphs) = (page.Command, (page.Command.Description ?? "").Split("\n\n"));

@@ -41,7 +41,7 @@ internal sealed record ManualPage(string Path, Command Command)
             ]
         );
 
-    /// <summary>Command lines, and comments before some.</summary>
+    /// <summary>The example command lines, some of them preceded by a comment line.</summary>
     public IEnumerable<string> Examples => Command is RootCommand ? s_first : ExampleLines.Of(Path, Command);
 
     /// <summary>The options of the command, and those that it inherits.</summary>

@@ -89,7 +89,10 @@ internal sealed class CheckCommand
             ? new(Console.OpenStandardInput(), "standard input")
             : new(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite), path);
 
-    /// <summary>Returns null if the input stalls beyond the time limit, which the reader itself cannot notice.</summary>
+    /// <summary>
+    /// Reads a history file. Returns null if the input blocks beyond the time limit, which the parser cannot notice while it waits in a
+    /// read.
+    /// </summary>
     private static HistoryFile? Read(string path, HistoryOptions meaning, CancellationToken cancellationToken)
     {
         var reading = Task.Run(

@@ -24,7 +24,7 @@ internal sealed class HttpServer : IAsyncDisposable
     private readonly Func<ValueTask> _stop;
     private readonly HttpsCertificate? _https;
 
-    // No field has a type of the web server, so a node without HTTP never loads it.
+    // No field or parameter has an ASP.NET Core type, so a node without an HTTP port never loads those assemblies.
     private HttpServer(string url, NodeTenure tenure, HttpsCertificate? https, Func<ValueTask> stop) =>
         (Url, Tenure, _https, _stop) = (url, tenure, https, stop);
 
@@ -103,7 +103,7 @@ internal sealed class HttpServer : IAsyncDisposable
 
     private static WebApplication Build(HttpSettings settings, HttpsCertificate? https, ILoggerFactory logs)
     {
-        // The empty builder reads no files and no variables, which could open other ports.
+        // Use the empty builder, because the default one reads configuration files and environment variables that could open other ports.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore().AddSingleton<IHostLifetime, NoSignals>().AddSingleton<PrometheusMetrics>();
         // Log only errors, which indicate bugs. An unauthenticated client can cause any number of the other messages.
@@ -119,7 +119,7 @@ internal sealed class HttpServer : IAsyncDisposable
             kestrel.Limits.KeepAliveTimeout = PortLimits.IdleTimeout;
             kestrel.Listen(settings.EndPoint, listen =>
             {
-                // With one request at a time, the limit on connections also limits requests.
+                // Allow only HTTP/1. It has one request at a time per connection, so the limit on connections also limits requests.
                 listen.Protocols = HttpProtocols.Http1;
                 var connections = kestrel.ApplicationServices.GetRequiredService<HttpConnections>();
                 listen.Use(next => connection => connections.ServeAsync(connection, next));
@@ -132,7 +132,9 @@ internal sealed class HttpServer : IAsyncDisposable
         return builder.Build();
     }
 
-    /// <summary>Leaves signals to the command, which stops the node before the port.</summary>
+    /// <summary>
+    /// A host lifetime that ignores signals. <c>ww start</c> handles them itself, and stops the node before the HTTP port.
+    /// </summary>
     private sealed class NoSignals : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -140,7 +142,9 @@ internal sealed class HttpServer : IAsyncDisposable
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
-    /// <summary>Passes some of the web server's messages on. A client that finds a bug must not be able to fill the log.</summary>
+    /// <summary>
+    /// Forwards the web server's log messages at a limited rate, so that a client which triggers a bug cannot fill the log.
+    /// </summary>
     private sealed class Forwarded(ILoggerFactory logs) : ILoggerProvider, ILogger
     {
         private readonly ILogger _logger = logs.CreateLogger("Microsoft.AspNetCore");

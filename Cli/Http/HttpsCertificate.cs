@@ -8,7 +8,7 @@ namespace Wetware.Cli.Http;
 
 /// <summary>The certificate of the HTTP port. Safe for concurrent use.</summary>
 /// <param name="file">The PEM file with its chain.</param>
-/// <param name="key">The PEM file with the private key; null if it is in the first one.</param>
+/// <param name="key">The PEM file with the private key; null if it is in the certificate's file.</param>
 /// <exception cref="WetwareOptionsException">The files cannot be used.</exception>
 internal sealed class HttpsCertificate(string file, string? key)
 {
@@ -31,7 +31,7 @@ internal sealed class HttpsCertificate(string file, string? key)
             using var pem = X509Certificate2.CreateFromPem(text, key is null ? text : TextFile.Read(key, BytesMax));
             var chain = new X509Certificate2Collection();
             chain.ImportFromPem(text);
-            // TLS on Windows cannot use a key that was read from PEM.
+            // Export the certificate and load it again, because TLS on Windows cannot use a key that was read from PEM.
             var certificate = X509CertificateLoader.LoadPkcs12(pem.Export(X509ContentType.Pkcs12), null);
             return SslStreamCertificateContext.Create(certificate, chain, offline: true);
         }

@@ -11,7 +11,7 @@ internal sealed class NodeTenure
     /// <summary>The node; null while none runs.</summary>
     public WetwareNode? Node => _run?.Node;
 
-    /// <summary>Canceled when that node is no longer served.</summary>
+    /// <summary>Canceled when the HTTP port stops serving the current node. It is already canceled while no node runs.</summary>
     public CancellationToken Ended => _run?.Ended ?? new CancellationToken(canceled: true);
 
     /// <summary>Serves a node until the result is disposed.</summary>

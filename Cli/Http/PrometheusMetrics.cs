@@ -21,7 +21,7 @@ internal sealed class PrometheusMetrics : IDisposable
     /// <summary>Returns all metrics in Prometheus' text format.</summary>
     public async Task<string> ScrapeAsync(CancellationToken cancellationToken)
     {
-        // Reading gauges blocks a thread for a moment, so concurrent scrapes wait without one.
+        // Reading the gauges blocks a thread for a moment. So one scrape runs at a time, and the others wait asynchronously.
         await _mutex.WaitAsync(cancellationToken);
         try
         {

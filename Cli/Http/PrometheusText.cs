@@ -46,7 +46,7 @@ internal static class PrometheusText
                 _ => "",
             }
         );
-        // In Prometheus, "_count" belongs to histograms.
+        // Prometheus reserves the suffix "_count" for histograms, so a gauge gets "_current" instead.
         name = !isCounter && name.EndsWith("_count", StringComparison.Ordinal) ? name[..^"count".Length] + "current" : name;
         return name + (name.EndsWith(suffix, StringComparison.Ordinal) ? "" : suffix) + (isCounter ? "_total" : "");
     }

@@ -37,7 +37,9 @@ internal sealed class ControllingTerminal(int group) : IDisposable
         }
     }
 
-    /// <summary>Stops ww, so that its shell sees a stopped job. Returns when that is continued, or at once if there is no such shell.</summary>
+    /// <summary>
+    /// Stops ww, so that its shell sees a stopped job. Returns when the job is continued, or at once if no shell controls ww as a job.
+    /// </summary>
     public void Suspend()
     {
         Span<long> handler = stackalloc long[Posix.OpaqueWords];

@@ -15,7 +15,7 @@ internal static class GuardedProcess
     private const int CannotRun = 126;
     private const int NoSuchProgram = 127;
 
-    /// <summary>The most that a process without privileges can make a pipe hold on Linux.</summary>
+    /// <summary>The largest capacity in bytes that an unprivileged process can give a pipe on Linux.</summary>
     private const int PipeBytesMax = 1 << 20;
 
     /// <summary>
@@ -67,7 +67,8 @@ internal static class GuardedProcess
         await SuperviseAsync(group, held, leftovers, interrupted).ConfigureAwait(false);
         code = held.IsHeld ? await group.Exited.ConfigureAwait(false) : ReportLoss(group, held);
 
-        // A daemon that has left the group can keep the output open. It does not keep the lock.
+        // Release the lock before waiting for the end of the output. A daemon that has left the process group can keep the pipe open, and
+        // must not keep the lock held.
         await held.DisposeAsync().ConfigureAwait(false);
         await using (interrupted.Register(abandon.Cancel))
         {
@@ -133,7 +134,8 @@ internal static class GuardedProcess
 
             if (isAborted || (hasEnded && leftovers == Leftovers.Stop))
             {
-                // The steps that a shell runs in the background ignore SIGINT. They get SIGTERM when the shell has ended.
+                // Pass SIGINT on only while the first process runs. A shell's background jobs ignore SIGINT, so they get SIGTERM once the
+                // shell has ended.
                 var interrupts = Interruption.IsInterrupt && held.IsHeld && !group.Exited.IsCompleted;
                 if (interrupts ? killAt is null : !isTerminated)
                 {
@@ -188,7 +190,9 @@ internal static class GuardedProcess
         }
     }
 
-    /// <summary>Closes the pipe after a failure too, so that the command does not block on it.</summary>
+    /// <summary>
+    /// Copies the command's output. Closes the pipe even after a failure, so that the command does not block while writing to it.
+    /// </summary>
     private static async Task CopyAsync(Stream pipe, Stream output, CancellationToken stop)
     {
         await using (pipe)

@@ -25,6 +25,6 @@ internal interface IProcessGroup : IDisposable
 
     void Kill();
 
-    /// <summary>Sets the time from now after which they are killed, even if ww is suspended.</summary>
+    /// <summary>Sets the time from now after which all processes of the group are killed, even if ww is suspended.</summary>
     void SetDeadline(TimeSpan left);
 }

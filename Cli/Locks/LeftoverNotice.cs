@@ -8,7 +8,7 @@ namespace Wetware.Cli.Locks;
 /// </summary>
 internal sealed class LeftoverNotice(string lockName, Leftovers leftovers)
 {
-    /// <summary>The processes that one line names. Further ones are counted.</summary>
+    /// <summary>The maximum number of processes that a notice names. Further processes are only counted.</summary>
     private const int NamedMax = 10;
 
     /// <summary>The delay before the first notice, so that processes which end soon after the command cause none.</summary>
@@ -52,7 +52,10 @@ internal sealed class LeftoverNotice(string lockName, Leftovers leftovers)
         }
     }
 
-    /// <summary>For example "812 (dotnet VBCSCompiler.dll)". Arguments can be secrets, so it shows only the first that is a file.</summary>
+    /// <summary>
+    /// Describes a process, as in "812 (dotnet VBCSCompiler.dll)". Arguments can be secrets, so only the first argument that names a file
+    /// is shown.
+    /// </summary>
     private static string Name(int id)
     {
         try
@@ -65,7 +68,7 @@ internal sealed class LeftoverNotice(string lockName, Leftovers leftovers)
         catch (Exception failure)
             when (failure is ArgumentException or InvalidOperationException or IOException or UnauthorizedAccessException)
         {
-            // It has ended, or is hidden.
+            // The process has ended, or this user may not see it.
             return $"{id}";
         }
     }

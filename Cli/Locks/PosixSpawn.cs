@@ -44,7 +44,7 @@ internal static partial class PosixSpawn
             var error = Spawn(out var process, command[0], actions, attributes, [.. command, null], [.. environment, null]);
             if (error == UnknownFormat)
             {
-                // A script without "#!".
+                // The file is not a known executable format. Treat it as a script without "#!", and run it with the shell.
                 error = Spawn(
                     out process,
                     Shell,

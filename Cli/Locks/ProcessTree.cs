@@ -5,7 +5,7 @@ namespace Wetware.Cli.Locks;
 /// <summary>Finds the descendants that have made process groups of their own, as <c>timeout</c> does. Only Linux lists them.</summary>
 internal static class ProcessTree
 {
-    /// <summary>Adds the groups of all processes whose parents are in one of the groups.</summary>
+    /// <summary>Adds to <c>groups</c> the process group of each process whose parent belongs to a group in that set.</summary>
     public static void Expand(HashSet<int> groups)
     {
         var all = Read();
@@ -56,7 +56,7 @@ internal static class ProcessTree
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
-                // It has ended, or is hidden.
+                // The process has ended, or this user may not see it.
             }
         }
 

@@ -53,8 +53,8 @@ internal sealed class UnixProcessGroup : IProcessGroup
         (Output, _held) = (pipe, held);
         string[] environment = [.. start.Environment.Select(static one => $"{one.Key}={one.Value}")];
 
-        // Call it once before the start, so that it is already JIT-compiled. The command then runs without the watchdog only for the time
-        // of one write.
+        // Call SetDeadline once before the start, so that it is already JIT-compiled. The command then runs without the watchdog only for
+        // the time of one write.
         SetDeadline(deadline);
         _leader = PosixSpawn.Start([start.FileName, .. start.ArgumentList], environment, pipe?.ClientSafePipeHandle, stream: 1);
         _groups.Add(_leader);
@@ -126,7 +126,8 @@ internal sealed class UnixProcessGroup : IProcessGroup
         _watchdog.Dispose();
         if (_isInterruptedAtTerminal && Output is null)
         {
-            // A script that has called ww has not seen Ctrl+C. It ends only if ww dies of that signal too.
+            // The terminal sent Ctrl+C only to the command, so a script that has called ww has not seen it. Send SIGINT to ww's own process
+            // group. A shell aborts its script only if its child, ww, also dies of that signal.
             Posix.SetAction(Posix.SigInt, Posix.DefaultAction);
             _ = Posix.Kill(0, Posix.SigInt);
         }

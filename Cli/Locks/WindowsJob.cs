@@ -16,7 +16,7 @@ internal sealed partial class WindowsJob : IProcessGroup
     private const uint KillOnClose = 0x2000;
     private const int FileNotFound = 2;
 
-    /// <summary>Processes that one call lists. Further ones are killed by the next.</summary>
+    /// <summary>The maximum number of processes that one call lists. Further processes are found by the next call.</summary>
     private const int ListedMax = 1024;
 
     private readonly nint _job = Create(0, 0);
@@ -45,7 +45,8 @@ internal sealed partial class WindowsJob : IProcessGroup
 
     public int[] Members()
     {
-        // Two counts precede the ids. A list that is too short is still filled.
+        // The buffer holds two counts, and then the process ids. The error is ignored, because the call fills the buffer even if not all
+        // ids fit.
         const int HeaderBytes = 2 * sizeof(uint);
         var list = new byte[HeaderBytes + (ListedMax * nint.Size)];
         _ = Query(_job, ProcessList, list, list.Length, 0);
@@ -74,7 +75,7 @@ internal sealed partial class WindowsJob : IProcessGroup
             }
             catch (Exception failure) when (failure is ArgumentException or InvalidOperationException or Win32Exception)
             {
-                // It has ended, or stays in the job and is reported.
+                // Either the process has already ended, or it cannot be killed. Then it stays in the job, and is reported later.
             }
         }
     }
@@ -86,7 +87,7 @@ internal sealed partial class WindowsJob : IProcessGroup
 
     public void Dispose() => _process.Dispose();
 
-    /// <summary>Searches as PowerShell does: with PATHEXT, and not in the current folder.</summary>
+    /// <summary>Finds a program as PowerShell does: in PATH with the extensions of PATHEXT, and not in the current folder.</summary>
     private static string Find(string program)
     {
         var folders = Path.GetFileName(program) == program ? List("PATH", "") : [""];

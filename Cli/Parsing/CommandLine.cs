@@ -87,7 +87,7 @@ internal sealed class CommandLine(IReadOnlyList<Command> path)
         List<string> words = [.. path.Skip(1).Select(static command => command.Name)];
         foreach (var (option, text) in _options)
         {
-            // The library reads "--name=" as an option whose value follows.
+            // Pass an empty value as a separate word, because the parser library would take the word after "--name=" as the value.
             words.AddRange(
                 text is null ? [option.Name]
                 : text is "" ? [option.Name, ""]

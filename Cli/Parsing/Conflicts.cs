@@ -11,7 +11,7 @@ internal static class Conflicts
 {
     private static readonly ConditionalWeakTable<Command, List<Option[]>> s_sets = [];
 
-    /// <summary>Lets a command line have at most one of some options.</summary>
+    /// <summary>Declares the given options mutually exclusive for a command.</summary>
     public static void Refuse(Command command, params Option[] options) => s_sets.GetOrCreateValue(command).Add(options);
 
     /// <summary>The options that conflict with the given option.</summary>

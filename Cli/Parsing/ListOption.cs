@@ -6,7 +6,10 @@ namespace Wetware.Cli.Parsing;
 /// <summary>An option that can be repeated, and also takes several values with commas between them.</summary>
 internal sealed class ListOption(string name, params string[] aliases) : Option<string[]>(name, aliases)
 {
-    /// <summary>Splits one value. The path of a Unix socket can contain commas.</summary>
+    /// <summary>
+    /// Splits one value into its entries. An option can replace this function, for example because the path of a Unix socket can contain
+    /// commas.
+    /// </summary>
     public Func<string, string[]> Split { get; init; } =
         static text =>
             text.StartsWith("/unix/", StringComparison.Ordinal) && !text.Contains(",/", StringComparison.Ordinal)

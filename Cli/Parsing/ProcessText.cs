@@ -4,8 +4,8 @@ using System.Text.Unicode;
 namespace Wetware.Cli.Parsing;
 
 /// <summary>
-/// Finds arguments and variables that were not valid text. The runtime has replaced their bytes by U+FFFD, which a user can also mean.
-/// Linux still has the bytes. Windows passes UTF-16 on unchanged.
+/// Detects arguments and environment variables with invalid encoding. .NET replaces invalid bytes by U+FFFD, but a user can also type that
+/// character on purpose. On Linux, the original bytes are read to tell the two cases apart. Windows passes UTF-16 on unchanged.
 /// </summary>
 internal static class ProcessText
 {
@@ -36,7 +36,7 @@ internal static class ProcessText
             return !OperatingSystem.IsWindows() || Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) != text;
         }
 
-        // The text is intact if the original has exactly its bytes.
+        // Check the original bytes. Arguments must be valid UTF-8, and a variable must appear there with exactly the bytes of its text.
         var (all, wanted) = (File.ReadAllBytes(original), Encoding.UTF8.GetBytes($"\0{prefix}{text}\0"));
         return prefix is "" ? !Utf8.IsValid(all) : ((byte[])[0, .. all]).AsSpan().IndexOf(wanted) < 0;
     }

@@ -6,7 +6,7 @@ namespace Wetware.Cli.Parsing;
 
 /// <summary>
 /// Sorts the words that a user has typed into options, their values and arguments. A word in the place of an argument is data, unless it
-/// starts with a dash. Only where no data can stand does <c>@file</c> name a file of arguments, and <c>/?</c> ask for help.
+/// starts with a dash. <c>@file</c> names a file of arguments, and <c>/?</c> asks for help, only in positions where no data is expected.
 /// </summary>
 internal sealed class WordReader
 {
@@ -73,7 +73,7 @@ internal sealed class WordReader
         }
         else if (word is ['/', ..])
         {
-            // Such a word asks for help only before the first argument. After it, it is more likely a surplus argument.
+            // A word such as /? asks for help only before the first argument. Later, it is more likely a surplus argument.
             Line.Add(
                 Line.ArgumentCount == 0 ? Line.Options.OfType<HelpOption>().First() : throw new UsageException($"unexpected '{word}'."),
                 null
@@ -100,7 +100,7 @@ internal sealed class WordReader
             return;
         }
 
-        // Letters can share a dash, and the last one can have a value: -wn5. But -json is not -j with the value "son".
+        // Single-letter options can share a dash, and the last one can have a value: -wn5. But -json is not -j with the value "son".
         var letters = new List<Option>();
         var isLong = word[1] == '-' || Find("-" + (end < 0 ? word : word[..end])) is not null;
         while (letters.Count + 1 < word.Length && letters.TrueForAll(static one => one.Arity.MinimumNumberOfValues == 0))
@@ -215,7 +215,7 @@ internal sealed class WordReader
         }
     }
 
-    /// <summary>The words from an index on that are neither options nor their values.</summary>
+    /// <summary>Counts the words from index <c>from</c> on that are neither options nor values of options.</summary>
     private int CountArguments(int from)
     {
         var count = 0;

@@ -15,7 +15,7 @@ namespace Wetware.Cli.Programs;
 /// <summary><c>ww program</c>: the programs that <c>ww exec --detach</c> has started.</summary>
 internal static class ProgramCommand
 {
-    /// <summary>A program that fails within this time has not started.</summary>
+    /// <summary>A program that fails within this time after its start is reported as a failed start.</summary>
     private static readonly TimeSpan s_startTime = TimeSpan.FromSeconds(1);
 
     public static Command Create() =>

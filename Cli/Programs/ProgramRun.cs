@@ -83,7 +83,7 @@ internal sealed class ProgramRun(bool isJson, string? nodeName = null) : IDispos
         var code = (int)(outcome.ExitCode & CodeMask);
         if (code == 0 && outcome.ExitCode != 0)
         {
-            // A shell sees only the lowest byte, and would take this failure for a success.
+            // A shell sees only the lowest byte of an exit code, so it would take a code such as 256 for success.
             Console.Error.WriteLine($"ww: {name} exited with {outcome.ExitCode}, which is reported as {CodeMask}");
             return CodeMask;
         }

@@ -140,7 +140,7 @@ internal sealed class RomOptions
     {
         InputFiles.Require(file.ToString());
 
-        // A pipe or a device does not tell its length.
+        // Read in pieces up to the size limit, because the length of a pipe or a device is not known in advance.
         var (most, piece) = (ModuleLimits.Default.ModuleBytesMax, new byte[64 << 10]);
         using var input = File.OpenRead(file.FullName);
         using var bytes = new MemoryStream((int)Math.Min(file.Length, most));

@@ -14,7 +14,9 @@ namespace Wetware.Cli.Programs;
 /// </summary>
 internal static class StandaloneProgram
 {
-    /// <summary>How long a stopped program has to end. One that blocks in a stream ends with this process instead.</summary>
+    /// <summary>
+    /// How long to wait for a stopped program to end. A program that is blocked on a stream is abandoned, and ends with this process.
+    /// </summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Returns the exit code; null if the program imports the socket, and was not run.</summary>

@@ -66,8 +66,8 @@ internal static class DeadCommand
                     false
                 );
 
-                // Partitions share their dead-letter queue, so each counts the same messages without a source. Take the maximum,
-                // not the sum.
+                // All partitions share one dead-letter queue, so each reports the same messages that have no source queue to return to. For
+                // that count, take the maximum, not the sum.
                 sum = new(sum.Retried + part.Retried, sum.Leased + part.Leased, Math.Max(sum.WithoutSource, part.WithoutSource));
             }
 
@@ -112,8 +112,8 @@ internal static class DeadCommand
     }
 
     /// <summary>
-    /// Assesses a drop of dead messages. Dropping all is critical, because a script whose search has found no offsets produces the
-    /// same command line.
+    /// Assesses a drop of dead messages. Dropping all of them needs confirmation: that command has no offsets, so a script whose list of
+    /// offsets happens to be empty would run it by accident.
     /// </summary>
     private static async Task<Assessment> AssessDropAsync(PartitionedQueue queue, int named, TimeSpan timeout, CancellationToken stop)
     {

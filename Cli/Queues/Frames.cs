@@ -5,7 +5,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Queues;
 
-/// <summary>Messages in a stream of bytes, each behind its length in four bytes, big-endian. So a message can contain line ends.</summary>
+/// <summary>
+/// Length-prefixed messages in a byte stream. Each follows its length as four big-endian bytes, so a message can contain line breaks.
+/// </summary>
 internal static class Frames
 {
     private const int ReadBytes = 256 << 10;

@@ -13,10 +13,10 @@ internal static class IdleLimit
     /// </summary>
     private static readonly TimeSpan s_delivery = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Passes leases on until none has come for a time.</summary>
+    /// <summary>Consumes a queue, and ends when no message has arrived for the time <c>wait</c>.</summary>
     /// <param name="queue">The queue.</param>
     /// <param name="options">How to consume it.</param>
-    /// <param name="wait">The time.</param>
+    /// <param name="wait">The idle time after which to end.</param>
     /// <param name="timeout">How much longer to wait while the queue has ready messages, because a lease is slow.</param>
     /// <param name="stop">Interrupts the wait.</param>
     public static async IAsyncEnumerable<Lease> ConsumeAsync(
@@ -50,7 +50,7 @@ internal static class IdleLimit
             }
             finally
             {
-                // The consumer can only be disposed of between two messages.
+                // An async enumerator cannot be disposed while MoveNextAsync is pending, so cancel that call and wait for it.
                 if (!next.IsCompleted)
                 {
                     await idle.CancelAsync().ConfigureAwait(false);

@@ -7,7 +7,7 @@ namespace Wetware.Cli.Queues;
 /// <summary>Publishes each line or frame of standard input. Lines that have arrived together share a transaction.</summary>
 internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, PublishOptions options, CancellationToken stop)
 {
-    /// <summary>Messages of a transaction. Further ones go in the next.</summary>
+    /// <summary>The maximum number of messages in one transaction. Further messages go into the next transaction.</summary>
     private const int BatchCountMax = 2048;
 
     private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(2);

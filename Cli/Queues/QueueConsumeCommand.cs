@@ -9,10 +9,10 @@ namespace Wetware.Cli.Queues;
 /// <summary><c>ww queue sub</c>: prints messages and acks them.</summary>
 internal static class QueueConsumeCommand
 {
-    /// <summary>Messages that are leased at a time, and acks in progress.</summary>
+    /// <summary>The maximum number of messages that are leased at a time, and also of acks in flight.</summary>
     private const int Batch = 64;
 
-    /// <summary>The longest time of a timer, about 46 days.</summary>
+    /// <summary>The longest wait in seconds, about 46 days, which a .NET timer still supports.</summary>
     private const double WaitSecondsMax = 4e6;
 
     public static Command Create()
@@ -75,7 +75,7 @@ internal static class QueueConsumeCommand
             await foreach (var lease in leases(options).ConfigureAwait(false))
             {
                 await PrintAsync(lease, text).ConfigureAwait(false);
-                // An interruption must not leave a printed message in the queue.
+                // The ack ignores cancellation, so that an interruption does not leave a printed message in the queue.
                 acks.Enqueue(AckAsync(lease));
                 while (acks.TryPeek(out var oldest) && (oldest.IsCompleted || acks.Count > Batch))
                 {
@@ -107,7 +107,7 @@ internal static class QueueConsumeCommand
         }
     }
 
-    /// <summary>Prints a message, or gives it back.</summary>
+    /// <summary>Prints a message. If that fails, returns the message to its queue.</summary>
     private static async Task PrintAsync(Lease lease, MessageText? text)
     {
         try

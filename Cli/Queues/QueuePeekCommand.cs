@@ -13,7 +13,7 @@ namespace Wetware.Cli.Queues;
 internal static class QueuePeekCommand
 {
     /// <summary>
-    /// The time between two commits of a reader's position. After a crash, the messages since the last one are read again.
+    /// The time between two commits of a reader's position. After a crash, the messages since the last commit are read again.
     /// </summary>
     private static readonly TimeSpan s_commitAfter = TimeSpan.FromSeconds(1);
 
@@ -136,7 +136,7 @@ internal static class QueuePeekCommand
         {
             if (reader is not null && next > reader.Position)
             {
-                // Also after an interruption, because the messages have been printed.
+                // Commit the position even after an interruption, because the messages have already been printed.
                 using var limit = new CancellationTokenSource(s_commitMax);
                 try
                 {
@@ -168,7 +168,7 @@ internal static class QueuePeekCommand
             }
             catch
             {
-                // The source can only be disposed of between two messages.
+                // An async enumerator cannot be disposed while MoveNextAsync is pending, so cancel that call and wait for it.
                 await stop.CancelAsync().ConfigureAwait(false);
                 await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 throw;

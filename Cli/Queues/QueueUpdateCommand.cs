@@ -37,7 +37,7 @@ internal static class QueueUpdateCommand
         });
     }
 
-    /// <summary>Says on standard error why dead letters cannot move from a queue or to it.</summary>
+    /// <summary>Prints a warning for each problem that keeps dead letters from being moved out of this queue or into it.</summary>
     public static async Task WarnAsync(QueueClient queues, string name, TimeSpan timeout, CancellationToken stop)
     {
         var warnings = await RequestTimeout

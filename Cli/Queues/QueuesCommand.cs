@@ -34,8 +34,10 @@ internal static class QueuesCommand
 
     internal static Argument<string> Queue() => new("queue") { Description = "The name of the queue. 'ww queue ls' lists them." };
 
-    /// <summary>The only partition of a queue, for work with offsets.</summary>
-    /// <exception cref="CommandException">It has several.</exception>
+    /// <summary>
+    /// Returns the only partition of a queue. Commands that take offsets need this, because each partition has its own offsets.
+    /// </summary>
+    /// <exception cref="CommandException">The queue has several partitions.</exception>
     internal static MessageQueue Only(PartitionedQueue queue) =>
         queue.Partitions is [var only]
             ? only

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Queues;
 
 /// <summary>Shows the progress of a removal that is too large for one replicated command. Safe for concurrent use.</summary>
-/// <param name="total">The messages at the start.</param>
+/// <param name="total">The number of messages to remove.</param>
 internal sealed class RemovalProgress(long total) : IDisposable
 {
     private readonly ProgressLine _line = new();

@@ -64,7 +64,7 @@ internal static class SchemaCommands
         });
     }
 
-    /// <summary>Reports a bad file, so that the following ones are still formatted.</summary>
+    /// <summary>Formats one schema file. An error is printed instead of thrown, so that the remaining files are still formatted.</summary>
     private static int FormatOrReport(string path, bool check, Action differs)
     {
         try

@@ -25,7 +25,7 @@ internal sealed class ExportErrorListener(ILogger logger) : EventListener
         if (_throttle.TryTake(out _))
         {
             var text = string.Format(CultureInfo.InvariantCulture, eventData.Message ?? "{0}", [.. eventData.Payload ?? []]);
-            // The rest is a stack trace.
+            // Log only the first line. The rest is a stack trace.
             Log.ExportFailed(logger, text.ReplaceLineEndings("\n").Split('\n')[0]);
         }
     }

@@ -80,7 +80,7 @@ internal sealed class MetricExport : IDisposable
             {
                 if (!_isRenewing && IsFullOfStaleSeries(metric))
                 {
-                    // Renew on another thread, because disposing the provider waits for this one.
+                    // Replace the provider on another thread, because disposing it waits for this export to return.
                     _isRenewing = true;
                     _ = Task.Run(owner.Renew);
                 }

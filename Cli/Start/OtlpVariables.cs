@@ -6,8 +6,8 @@ using Wetware.Core;
 namespace Wetware.Cli.Start;
 
 /// <summary>
-/// Reads OpenTelemetry's variables for one signal. The library's exporters read only those for all signals, and prefer gRPC where the
-/// specification has HTTP.
+/// Reads OpenTelemetry's variables for one signal. The library's exporters ignore the signal-specific variables, and default to gRPC
+/// although the specification's default is HTTP.
 /// </summary>
 /// <param name="signal"><c>TRACES</c> or <c>METRICS</c>.</param>
 /// <param name="environment">Returns the value of a variable.</param>
@@ -31,7 +31,7 @@ internal sealed class OtlpVariables(string signal, Func<string, string?> environ
             ("lowmemory", MetricReaderTemporalityPreference.LowMemory)
         ) ?? MetricReaderTemporalityPreference.Cumulative;
 
-    /// <summary>Overrides options that hold the values for all signals.</summary>
+    /// <summary>Applies this signal's own variables to options that hold the values common to all signals.</summary>
     /// <exception cref="WetwareException">A variable has an invalid value.</exception>
     public void Apply(OtlpExporterOptions options)
     {

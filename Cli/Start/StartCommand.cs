@@ -47,12 +47,13 @@ internal static class StartCommand
         new("--log") { Description = "Lowest severity that is logged to standard error.", DefaultValueFactory = _ => LogLevel.Information };
 
     /// <summary>Refuses options with which a node would give more rights than its operator is likely to mean.</summary>
-    /// <exception cref="WetwareOptionsException">Other hosts could connect unchecked, or the variable of the policy is empty.</exception>
+    /// <exception cref="WetwareOptionsException">Other hosts could connect unchecked, or WW_POLICY_FILE is empty.</exception>
     public static void CheckAccess(WetwareOptions options)
     {
         Exposure.Check(options);
 
-        // Any other empty variable counts as unset. This one would give every admitted peer all rights.
+        // Other empty variables count as unset. An empty WW_POLICY_FILE is refused, because running without a policy would give every
+        // admitted peer all rights.
         if (
             options is { PolicyFile: null } and ({ Authority: not null } or { Allow.Count: > 0 })
             && Environment.GetEnvironmentVariable("WW_POLICY_FILE") is ""
@@ -128,7 +129,7 @@ internal static class StartCommand
         try
         {
             using var served = http?.Tenure.Begin(node);
-            // The reader of standard output can be stuck, which must not delay a stop.
+            // Print in the background, so that a stuck reader of standard output cannot delay a stop.
             _ = Task.Run(() => StartupBanner.PrintAsync(node, http?.Url, json, cancellationToken), CancellationToken.None);
             await node.Completion.WaitAsync(cancellationToken).ConfigureAwait(false);
         }

@@ -21,7 +21,7 @@ internal sealed class TelemetryExport : IDisposable
     private TelemetryExport(PeerId peer, OtlpVariables traces, OtlpVariables metrics, ILogger logger)
     {
         _faults = new ExportErrorListener(logger);
-        // The environment has precedence, so it comes last.
+        // Resource attributes from environment variables take precedence, so they are added last.
         var resource = ResourceBuilder
             .CreateEmpty()
             .AddTelemetrySdk()
