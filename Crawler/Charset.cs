@@ -44,7 +44,8 @@ public static class Charset
     private static WebEncoding? Declared(ReadOnlySpan<byte> body, bool isHtml)
     {
         var head = Encoding.Latin1.GetString(body[..Math.Min(body.Length, Limits.CharsetPrescanBytes)]).AsSpan();
-        // A browser starts again when its parser meets a meta element that the prescan did not reach (section 13.2.3.4).
+        // Also look for a meta element beyond the prescanned bytes. A browser that finds one there parses the page again (section
+        // 13.2.3.4).
         var meta = isHtml ? FromMeta(head, Markup.Prescan) ?? FromLateMeta(body) : null;
         return meta ?? (head.StartsWith("<?xml") ? Assigned(head[..(head.IndexOf('>') + 1)], "encoding") : null);
     }
@@ -73,7 +74,9 @@ public static class Charset
         return null;
     }
 
-    /// <summary>The encoding in "name=label" (section 2.5.3).</summary>
+    /// <summary>
+    /// Finds an assignment such as "charset=utf-8" for the given name, and returns its encoding; null if there is none (section 2.5.3).
+    /// </summary>
     private static WebEncoding? Assigned(ReadOnlySpan<char> text, string name)
     {
         while (text.IndexOf(name, StringComparison.OrdinalIgnoreCase) is >= 0 and var at)
@@ -93,7 +96,7 @@ public static class Charset
 
     private static bool LooksLikeUtf8(ReadOnlySpan<byte> body)
     {
-        // A body that was cut may end inside a character.
+        // Ignore an incomplete last character, which a truncated body can have.
         body = Rune.DecodeLastFromUtf8(body, out _, out var last) == OperationStatus.NeedMoreData ? body[..^last] : body;
         return !Ascii.IsValid(body) && Utf8.IsValid(body);
     }

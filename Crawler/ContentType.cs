@@ -73,7 +73,7 @@ public static class ContentType
     internal static bool IsBinary(ReadOnlySpan<byte> body) =>
         body is not ([0xFE, 0xFF, ..] or [0xFF, 0xFE, ..]) && body[..Math.Min(body.Length, Limits.SniffBytes)].ContainsAny(BinaryBytes);
 
-    /// <summary>Of several types, the last valid one counts (WHATWG Fetch, "extract a MIME type").</summary>
+    /// <summary>Parses the header. If it lists several types, the last valid one is used (WHATWG Fetch, "extract a MIME type").</summary>
     private static (string Type, string? Charset) Parse(ReadOnlySpan<char> header)
     {
         (string Type, string? Charset) found = ("", null);

@@ -65,12 +65,15 @@ internal static class CrawlLimits
     public const int WorkerBodiesMax = 4;
 
     /// <summary>
-    /// The number of visits per worker, including those that wait for a server, because each has a socket. At the limit, slow ones are
-    /// aborted.
+    /// The maximum number of concurrent visits per worker. Visits that wait for a server count too, because each has a socket. At the
+    /// limit, slow visits are aborted.
     /// </summary>
     public const int WorkerVisitsMax = 32;
 
-    /// <summary>The number of visits of all crawls in a process. At the limit, each partition keeps only a small share.</summary>
+    /// <summary>
+    /// The maximum number of concurrent visits of all crawls in a process. At the limit, each partition of a crawl may still run a few
+    /// visits.
+    /// </summary>
     public const int ProcessVisitsMax = 2048;
 
     /// <summary>

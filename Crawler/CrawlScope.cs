@@ -62,7 +62,7 @@ internal sealed class CrawlScope
         _scores = [.. request.Scores.Select(ReadScore)];
     }
 
-    /// <summary>Whether to follow a link or a redirect. The redirects of a start URL need not be included by a pattern.</summary>
+    /// <summary>Whether to follow a link or a redirect. The redirects of a start URL need not match an include pattern.</summary>
     /// <param name="url">Its target.</param>
     /// <param name="depth">The depth that the target would have.</param>
     /// <param name="site">A host that the crawl has reached. It is in scope if it differs from a host of the scope only by "www.".</param>
@@ -122,7 +122,8 @@ internal sealed class CrawlScope
         return false;
     }
 
-    // An authority omits the default port of its scheme.
+    // Parses a host, and returns its authority for http and for https. The two can differ, because an authority omits its scheme's default
+    // port.
     private static string[] ReadHost(string host) =>
         !host.AsSpan().ContainsAny('*', ',')
         && CanonicalUrl.TryParse("http://" + host, out var plain)

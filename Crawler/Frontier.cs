@@ -40,7 +40,7 @@ internal static class Frontier
     /// </summary>
     public static byte[] RestKeyOf(CanonicalUrl url) => Encoding.UTF8.GetBytes($"ww/crawls/rests/{LaneOf(url):x}");
 
-    /// <summary>The text by which the frontier recognizes a URL.</summary>
+    /// <summary>The deduplication key of a URL in the frontier.</summary>
     public static string KeyOf(CrawlRequest request, CanonicalUrl url)
     {
         var key = url.Key(request.Fetch.Normalize);
@@ -66,8 +66,8 @@ internal static class Frontier
         var results = Sum(HostCounter.Pages) + Sum(HostCounter.Refused) + Sum(HostCounter.Failed);
         return status with
         {
-            // Accepted does not count sitemaps, which have no deduplication keys. So use the number of open and finished URLs if that is
-            // larger.
+            // Accepted, the count of distinct URLs, leaves out sitemaps, which have no deduplication keys. So use the number of open and
+            // finished URLs if that is larger.
             Found = Math.Max(Total(static one => one.Lanes!.Accepted), Total(static one => one.Stats.Open) + results),
             Waiting = Total(static one => one.Stats.Open - one.Stats.Leased),
             Leased = Total(static one => one.Stats.Leased),

@@ -1,6 +1,6 @@
 namespace Wetware.Crawler;
 
-/// <summary>The fixed limits of the crawler. Options of a crawl have their own.</summary>
+/// <summary>The fixed limits of the crawler. Limits that a user can set are among the options of a crawl.</summary>
 public static class Limits
 {
     /// <summary>
@@ -17,15 +17,17 @@ public static class Limits
     /// </summary>
     public const int ItemBytesMax = 64 << 10;
 
-    /// <summary>Characters of a content type or an error, enough to identify it. Longer ones are truncated.</summary>
+    /// <summary>The maximum length in characters of a content type or an error, enough to identify it. Longer ones are truncated.</summary>
     public const int TextCharactersMax = 256;
 
-    /// <summary>Bytes of a robots.txt (RFC 9309, section 2.5: at least 500 kibibytes). Lines beyond them are ignored.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a robots.txt (RFC 9309, section 2.5: at least 500 kibibytes). Lines beyond them are ignored.
+    /// </summary>
     public const int RobotsBytesMax = 500 << 10;
 
     /// <summary>
-    /// Redirects that are followed for a robots.txt (RFC 9309, section 2.3.1.2: at least five). With more, the site counts as having no
-    /// robots.txt.
+    /// The maximum number of redirects that are followed for a robots.txt (RFC 9309, section 2.3.1.2: at least five). With more, the site
+    /// counts as having no robots.txt.
     /// </summary>
     public const int RobotsRedirectsMax = 5;
 
@@ -37,7 +39,7 @@ public static class Limits
     /// <summary>Milliseconds after which an unreachable robots.txt is fetched again.</summary>
     public const ulong RobotsRetryMilliseconds = 60_000;
 
-    /// <summary>Milliseconds of a Crawl-delay. A longer delay is reduced to this, so that a crawl ends.</summary>
+    /// <summary>The longest Crawl-delay that is obeyed, in milliseconds. A longer delay is reduced to this, so that a crawl ends.</summary>
     public const uint CrawlDelayMillisecondsMax = CrawlLimits.WaitMillisecondsMax;
 
     /// <summary>
@@ -46,7 +48,9 @@ public static class Limits
     /// </summary>
     public const int CharsetPrescanBytes = 1024;
 
-    /// <summary>Characters of a link as written, with room for white space and a fragment. Longer links are ignored.</summary>
+    /// <summary>
+    /// The maximum length in characters of a link as written, with room for white space and a fragment. Longer links are ignored.
+    /// </summary>
     internal const int ReferenceCharactersMax = 2 * UrlCharactersMax;
 
     /// <summary>
@@ -59,7 +63,9 @@ public static class Limits
     /// </summary>
     internal const int LinksMax = 200_000;
 
-    /// <summary>Characters of all resolved links of a page, which are in memory together. Later links count as cut.</summary>
+    /// <summary>
+    /// The maximum length in characters of all resolved links of a page, which are in memory together. Later links count as cut.
+    /// </summary>
     internal const int LinkCharactersPerPageMax = 16 << 20;
 
     /// <summary>The most references of one page whose resolved URLs are cached. Further ones are resolved each time.</summary>
@@ -76,7 +82,9 @@ public static class Limits
     /// </summary>
     internal const int FetchMillisecondsMax = 600_000;
 
-    /// <summary>Bytes of a response's headers, more than common proxies pass on. A response with more is refused.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a response's headers, more than common proxies pass on. A response with more is refused.
+    /// </summary>
     internal const int HeaderBytesMax = 64 << 10;
 
     /// <summary>
@@ -96,16 +104,22 @@ public static class Limits
     /// <summary>The number of decoded bytes that are allowed at any compression ratio, because they cost little.</summary>
     internal const int DecompressedBytesMin = 1 << 20;
 
-    /// <summary>Bytes that show a body's type (WHATWG MIME Sniffing, section 5.2). Later ones are ignored.</summary>
+    /// <summary>
+    /// The number of bytes at the start of a body that are examined to detect its type (WHATWG MIME Sniffing, section 5.2).
+    /// </summary>
     internal const int SniffBytes = 1445;
 
-    /// <summary>Bytes of a line in Google's dialect of robots.txt. Its parser ignores the rest of a line.</summary>
+    /// <summary>The maximum size in bytes of a line in Google's dialect of robots.txt. Its parser ignores the rest of a line.</summary>
     internal const int GoogleRobotsLineBytesMax = (2083 * 8) - 1;
 
-    /// <summary>Characters of a cookie's name and value (RFC 6265, section 6.1). Longer cookies are ignored.</summary>
+    /// <summary>
+    /// The maximum length in characters of a cookie's name and value (RFC 6265, section 6.1). Longer cookies are ignored.
+    /// </summary>
     internal const int CookieCharactersMax = 4096;
 
-    /// <summary>Bytes of memory for a host's cookies, so that their header stays below 8 KiB. The oldest cookies are dropped.</summary>
+    /// <summary>
+    /// The maximum memory in bytes for a host's cookies, so that their header stays below 8 KiB. Beyond it, the oldest cookies are dropped.
+    /// </summary>
     internal const int CookieBytesPerHostMax = 16 << 10;
 
     /// <summary>
@@ -128,7 +142,7 @@ public static class Limits
     /// </summary>
     internal const int SpilledBytesMax = 256 << 20;
 
-    /// <summary>Lookups of names that a node makes at a time, each on a thread. Further ones wait.</summary>
+    /// <summary>The maximum number of lookups of names that a node makes at a time, each on a thread. Further ones wait.</summary>
     internal const int LookupsMax = 256;
 
     /// <summary>
@@ -137,7 +151,9 @@ public static class Limits
     /// </summary>
     internal const int RobotsSearchCharactersMax = 4 << 20;
 
-    /// <summary>Characters that are read of a title, a rel attribute or robots directives. Later ones are ignored.</summary>
+    /// <summary>
+    /// The maximum number of characters that are read of a title, a rel attribute or robots directives. The rest is ignored.
+    /// </summary>
     internal const int WordCharactersMax = 16 * TitleCharactersMax;
 
     /// <summary>
@@ -148,13 +164,16 @@ public static class Limits
     /// <summary>Milliseconds for which a connection stays idle, longer than usual delays. Then it is closed.</summary>
     internal const int IdleMillisecondsMax = 15_000;
 
-    /// <summary>Host names whose addresses a crawl remembers. Beyond them, the oldest is forgotten.</summary>
+    /// <summary>The maximum number of host names whose addresses a crawl remembers. At the limit, the oldest is forgotten.</summary>
     internal const int NamesCachedMax = 10_000;
 
     /// <summary>Milliseconds for which addresses are remembered. The system's resolver does not tell their time to live.</summary>
     internal const int NameCacheMilliseconds = 60_000;
 
-    /// <summary>Addresses of a name, more than there is time to try. Further ones are ignored.</summary>
+    /// <summary>
+    /// The maximum number of addresses that are used for one host name. Further addresses are ignored, because there would be no time to
+    /// try them.
+    /// </summary>
     internal const int AddressesPerNameMax = 8;
 
     /// <summary>Milliseconds for connecting to an address, enough for one lost packet. Then the name's next address is tried.</summary>
@@ -165,17 +184,20 @@ public static class Limits
     /// </summary>
     internal const int ArchiveBytesMax = 1 << 20;
 
-    /// <summary>Bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.</summary>
+    /// <summary>
+    /// The maximum size in bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.
+    /// </summary>
     internal const int ErrorBodyBytesMax = 64 << 10;
 
     /// <summary>
-    /// The body of a redirect or an error gets the request's timeout divided by this, because the crawl does not need it. Then it is
-    /// truncated.
+    /// The time for reading the body of a redirect or an error is the request's timeout divided by this number, because the crawl does not
+    /// need that body. After that time, the body is truncated.
     /// </summary>
     internal const int ErrorBodyTimeoutDivisor = 10;
 
     /// <summary>
-    /// Bytes of an unpacked sitemap (sitemaps.org: 50 MB). The start of a larger one is read, and its result is an error.
+    /// The maximum size in bytes of an unpacked sitemap (sitemaps.org: 50 MB). The start of a larger one is read, and its result is an
+    /// error.
     /// </summary>
     internal const int SitemapBytesMax = 50 << 20;
 

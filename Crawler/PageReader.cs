@@ -18,7 +18,8 @@ public static class PageReader
     }
 
     /// <summary>
-    /// Reads the outcome of a visit that began at <c>asked</c>. A request for /robots.txt is read as one, wherever its redirects lead.
+    /// Reads the outcome of a visit that began at <c>asked</c>. A request for /robots.txt is read as a robots.txt, wherever its redirects
+    /// lead.
     /// </summary>
     internal static PageLinks Read(CanonicalUrl asked, Visit visit, FetchSettings settings, bool isSitemap)
     {
@@ -113,7 +114,7 @@ public static class PageReader
         using var memory = new PooledText(visit.Body.Length);
         var text = WholeLinks(page.Encoding.Decode(visit.Body.Span, memory.Room), visit.IsCut);
 
-        // Many servers give sitemaps and feeds a wrong type.
+        // Detect sitemaps and feeds by their content, because many servers send them with a wrong content type.
         if (
             ListLinks.TryReadXml(
                 text,

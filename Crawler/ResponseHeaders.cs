@@ -24,7 +24,10 @@ public sealed record ResponseHeaders(IReadOnlyList<(string Name, string Value)> 
 
     internal bool ForbidsSniffing => "nosniff".Equals(this["X-Content-Type-Options"], StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Whether a firewall says that it has sent a challenge: that of Cloudflare, Vercel, AWS or SiteGround.</summary>
+    /// <summary>
+    /// Whether a firewall says that it has sent a bot challenge in place of the page. The firewall can be that of Cloudflare, Vercel, AWS
+    /// or SiteGround.
+    /// </summary>
     internal bool DeclaresChallenge =>
         Lines.Any(static line =>
             line.Value.Trim().ToLowerInvariant() is "challenge" or "captcha"

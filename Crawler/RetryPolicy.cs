@@ -49,7 +49,7 @@ public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 
         return true;
     }
 
-    /// <summary>The milliseconds after a failed attempt.</summary>
+    /// <summary>The pause in milliseconds before the next attempt, after <c>attempts</c> failed attempts.</summary>
     internal uint PauseAfter(uint attempts, CanonicalUrl url)
     {
         var pause = Math.Min((ulong)PauseMilliseconds << (int)Math.Min(attempts - 1, 20), PauseMillisecondsMax);

@@ -28,7 +28,7 @@ public static class RobotsParser
     /// <summary>Returns the rules for one crawler.</summary>
     /// <param name="file">The file's bytes. Lines beyond <see cref="Limits.RobotsBytesMax"/> are ignored.</param>
     /// <param name="productToken">The crawler's name, such as <c>wetware</c>.</param>
-    /// <param name="dialect">Whose reading of the file applies.</param>
+    /// <param name="dialect">Whether the file is read by the RFC or as Google reads it.</param>
     public static RobotsRules Parse(ReadOnlySpan<byte> file, string productToken, RobotsDialect dialect = RobotsDialect.Rfc9309)
     {
         var (own, everyone, others) = (new Group(), new Group(), new Group());
@@ -133,7 +133,10 @@ public static class RobotsParser
             _ => file,
         };
 
-    /// <summary>The complete lines within the limit. Half a rule would forbid more than the site intended.</summary>
+    /// <summary>
+    /// The complete lines within the size limit. A truncated last line is dropped, because a shorter path prefix would match more than the
+    /// site intended.
+    /// </summary>
     private static ReadOnlySpan<byte> Bounded(ReadOnlySpan<byte> sent, ReadOnlySpan<byte> file)
     {
         if (sent.Length <= Limits.RobotsBytesMax)

@@ -7,7 +7,10 @@ namespace Wetware.Crawler;
 /// <summary>Recognizes crawler traps: URLs through which a site generates endless pages.</summary>
 internal static partial class Traps
 {
-    /// <summary>Real paths repeat a name up to three times, as in /log/log/log/index.html.</summary>
+    /// <summary>
+    /// The maximum number of times that a path may have the same segment in a row. Real paths have up to three, as in
+    /// /log/log/log/index.html.
+    /// </summary>
     private const int RepeatsMax = 3;
 
     /// <summary>

@@ -17,7 +17,7 @@ public sealed record Visit
     /// <summary>The number of redirects that were followed.</summary>
     public int Redirects { get; init; }
 
-    /// <summary>The Content-Type header of the last response; for a packed sitemap, the type of its content.</summary>
+    /// <summary>The Content-Type header of the last response; for a compressed sitemap, the type of its content.</summary>
     public string? ContentType { get; init; }
 
     /// <summary>The headers of the response.</summary>

@@ -51,7 +51,7 @@ internal static class VisitArchive
             earlier is null ? "response" : "revisit",
             "application/http; msgtype=response",
             [.. common, .. own, ("WARC-Protocol", exchange.Version.Major == 2 ? "h2" : $"http/{exchange.Version}")],
-            // A revisit record gets no HTTP head. Replay tools would serve it, and a 304 would show as an empty page.
+            // A revisit record gets no HTTP status line or headers. Replay tools would serve them, and the 304 would show as an empty page.
             earlier is null
                 ? Encoding.Latin1.GetBytes(HeadOf(exchange))
                 : [],

@@ -22,7 +22,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     /// <summary>The URL that the current state refers to: the one to fetch, look up or claim.</summary>
     public CanonicalUrl Subject { get; private set; } = task.Target;
 
-    /// <summary>The last response; in the end, the outcome.</summary>
+    /// <summary>The last response so far. Once the state machine has ended, it is the outcome of the visit.</summary>
     public Visit Visit { get; private set; } = new() { FinalUrl = task.Target };
 
     /// <summary>Whether the host has a crawl delay, so that each request needs its own lease.</summary>

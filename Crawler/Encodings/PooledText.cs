@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Crawler.Encodings;
 
-/// <summary>A decoded page in pooled memory. As a string, each page would leave twice its size as garbage.</summary>
+/// <summary>A decoded page in pooled memory. Decoding each page into a string would allocate twice the page's size.</summary>
 internal readonly ref struct PooledText(int charactersMax)
 {
     private readonly byte[] _memory = PageBuffers.Rent(charactersMax * sizeof(char));

@@ -13,7 +13,7 @@ public sealed class WebEncoding
 {
     private static readonly Dictionary<string, WebEncoding> Labels = ReadLabels();
 
-    /// <summary>The characters of the bytes from 0x80 on, if each character is one byte.</summary>
+    /// <summary>For a single-byte encoding, the characters for the bytes 0x80 to 0xFF; null for other encodings.</summary>
     private readonly string? _upperHalf;
 
     private WebEncoding(string name, string? upperHalf)

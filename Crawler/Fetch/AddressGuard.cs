@@ -14,7 +14,10 @@ internal sealed class AddressGuard
             + "::/3 4000::/2 8000::/1 2001::/23 2001:db8::/32 2002::/16 3fff::/20"
     );
 
-    /// <summary>The metadata services of clouds that lie in private ranges. Only a rule for the single address allows one.</summary>
+    /// <summary>
+    /// The addresses of cloud metadata services that lie in private ranges. Allowing a whole range does not allow them: a rule must name
+    /// the exact address.
+    /// </summary>
     private static readonly IPNetwork[] Metadata = Networks("100.100.100.200/32 fd00:ec2::/32 fd20:ce::254/128");
     private static readonly IPNetwork Nat64 = IPNetwork.Parse("64:ff9b::/96");
 
@@ -28,7 +31,9 @@ internal sealed class AddressGuard
 
     public static bool IsRule(string text) => Parse(text).Any();
 
-    /// <summary>The addresses of a host that needs no lookup: an address, or localhost (RFC 6761, section 6.3). Null for others.</summary>
+    /// <summary>
+    /// The addresses of a host that needs no DNS lookup: an IP literal, or localhost (RFC 6761, section 6.3). Null for any other host.
+    /// </summary>
     public static IPAddress[]? AddressesIn(string host) =>
         IPAddress.TryParse(host, out var address) ? [address]
         : ("." + host.TrimEnd('.')).EndsWith(".localhost", StringComparison.Ordinal) ? [IPAddress.Loopback, IPAddress.IPv6Loopback]

@@ -81,7 +81,8 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
                 using var source = new Source(body.Bytes);
                 using var decoder = body.Open(names[at], source);
 
-                // Some servers put a charset or "none" in the header, and send plain text.
+                // An unknown coding is ignored unless the body is binary, because some servers put a charset or "none" in the header and
+                // send plain text.
                 if (at >= Limits.CodingsMax || (decoder is null && names[at] != "identity" && ContentType.IsBinary(body.Bytes)))
                 {
                     return null;

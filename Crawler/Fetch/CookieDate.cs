@@ -7,13 +7,13 @@ namespace Wetware.Crawler.Fetch;
 internal static partial class CookieDate
 {
     /// <summary>
-    /// Each expression takes linear time, so no timeout is needed. One would only fail a crawl after a pause of the process.
+    /// Each expression takes linear time, so no timeout is needed. A timeout would only fail a crawl after a pause of the process.
     /// </summary>
     private const int TimeoutMilliseconds = Timeout.Infinite;
 
     private static readonly string[] s_months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
-    /// <summary>Returns null if the text is no date.</summary>
+    /// <summary>Parses a cookie date. Returns null if the text is not a valid date.</summary>
     public static DateTimeOffset? Parse(string text)
     {
         var (time, day, month, year) = ((string?)null, -1, 0, -1);

@@ -34,7 +34,7 @@ internal sealed class CookieJar
         }
     }
 
-    /// <summary>The host or domain that it belongs to.</summary>
+    /// <summary>The host or domain whose cookies this jar holds.</summary>
     public string Domain { get; init; } = "";
 
     /// <summary>
@@ -42,7 +42,9 @@ internal sealed class CookieJar
     /// </summary>
     public IReadOnlyList<SiteCookie> Given { get; init; } = [];
 
-    /// <summary>The domains whose cookies a URL can get: its host, and those above it up to the registrable one (section 5.1.3).</summary>
+    /// <summary>
+    /// The domains whose cookies apply to a URL: its host, and each parent domain up to the registrable domain (section 5.1.3).
+    /// </summary>
     public static IEnumerable<string> DomainsOf(CanonicalUrl url)
     {
         var (domain, top) = (url.Host, PublicSuffixes.DomainOf(url.Host));
@@ -116,7 +118,10 @@ internal sealed class CookieJar
         return bytes.ToArray();
     }
 
-    /// <summary>The last attribute with a name counts, and quotes do not hide a semicolon (sections 5.2 and 5.3).</summary>
+    /// <summary>
+    /// The value of the last attribute with the given name; null if there is none. A semicolon ends an attribute even inside quotes
+    /// (sections 5.2 and 5.3).
+    /// </summary>
     private static string? Attribute(string[] attributes, string name) =>
         attributes
             .Select(static one => one.Split('=', 2, StringSplitOptions.TrimEntries))

@@ -10,7 +10,7 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="SocketsMax">The number of descriptors that the requests of all crawls of this node should use.</param>
 internal sealed record CrawlWorkerOptions(int Parallelism, uint VisibilityMilliseconds = 5000, int SocketsMax = int.MaxValue)
 {
-    /// <summary>What the workers of the node share.</summary>
+    /// <summary>The limits on memory, temporary files and visits that all workers of the node share.</summary>
     public CrawlBudget Budget { get; init; } = new();
 
     /// <summary>The account (the identity of a client) that has started the crawl.</summary>

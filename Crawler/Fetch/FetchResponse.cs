@@ -14,7 +14,7 @@ public sealed record FetchResponse
     /// <summary>The Location header.</summary>
     public string? Location { get; init; }
 
-    /// <summary>The Content-Type header; for a packed sitemap, the type of its content.</summary>
+    /// <summary>The Content-Type header; for a compressed sitemap, the type of its content.</summary>
     public string? ContentType { get; init; }
 
     /// <summary>The headers of the response.</summary>
@@ -29,7 +29,9 @@ public sealed record FetchResponse
     /// <summary>Whether the response set cookies. A URL that was requested before may then answer differently.</summary>
     internal bool ChangedCookies { get; init; }
 
-    /// <summary>Whether one of these cookies has a new name. Many sites only renew theirs with each response.</summary>
+    /// <summary>
+    /// Whether the response set a cookie with a new name. Many sites only renew their existing cookies with each response.
+    /// </summary>
     internal bool HasNewCookie { get; init; }
 
     /// <summary>The Retry-After header in milliseconds; 0 if there is none.</summary>

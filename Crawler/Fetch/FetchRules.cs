@@ -46,7 +46,7 @@ public static class FetchRules
     }
 
     /// <summary>
-    /// The further start pages from which a crawl finds sitemaps: the robots.txt of each site, if the settings ask for it.
+    /// The URL of the robots.txt of each start site, from which the crawl finds sitemaps; empty if the settings do not ask for sitemaps.
     /// </summary>
     public static IEnumerable<string> SitemapSources(this FetchSettings settings, IEnumerable<string> seeds) =>
         seeds

@@ -14,7 +14,7 @@ public sealed record FetcherOptions
     /// <summary>The time for establishing a connection.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Redirects that are followed for one URL. A URL with more of them is refused.</summary>
+    /// <summary>The maximum number of redirects that are followed for one URL. A URL with more of them is refused.</summary>
     public int RedirectsMax { get; init; } = 10;
 
     /// <summary>Validates the options.</summary>

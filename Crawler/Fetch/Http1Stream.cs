@@ -74,7 +74,10 @@ internal sealed class Http1Stream(Stream inner) : SequentialStream(FileAccess.Re
 
     private FetchException Unanswered() => new(FetchProblem.ProtocolBroken) { IsStale = _isReused };
 
-    /// <summary>Reads up to the end of the final head. Returns its valid lines, and the bytes that came with them.</summary>
+    /// <summary>
+    /// Reads up to the end of the final response's headers, past any 1xx responses. Returns the valid header lines, followed by the body
+    /// bytes that were read with them.
+    /// </summary>
     private async ValueTask<ReadOnlyMemory<byte>> ReadHeadAsync(ReadOnlyMemory<byte> first, CancellationToken cancellationToken)
     {
         if (first.IsEmpty)

@@ -38,7 +38,7 @@ public sealed class HttpFetcher : IFetcher, IDisposable
         _access = new SiteAccess(_settings);
         _reader = new ResponseReader(_settings, _access, time);
 
-        // With a proxy, every connection goes to the proxy that the settings name.
+        // With a proxy, addresses are not checked here, because every connection goes to the proxy that the settings name.
         var dialer = new Dialer(HasProxy ? (_, _) => true : _guard.Allows, network, time);
         _client = new HttpMessageInvoker(HttpStack.Create(options, dialer, keepsConnections: true));
         _closingClient = new HttpMessageInvoker(HttpStack.Create(options, dialer, keepsConnections: false));

@@ -48,7 +48,8 @@ internal static class HttpStack
 
     private static X509ChainPolicy Trust(FetchSettings settings)
     {
-        // A certificate names URLs of issuers and revocation lists. Their download would not pass the address guard.
+        // Turn off downloads of issuer certificates and revocation lists. The server's certificate chooses their URLs, and those requests
+        // would bypass the check for forbidden addresses.
         var policy = new X509ChainPolicy { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
         policy.CustomTrustStore.AddRange(FetchRules.RootsOf(settings));
         policy.TrustMode = policy.CustomTrustStore.Count > 0 ? X509ChainTrustMode.CustomRootTrust : X509ChainTrustMode.System;

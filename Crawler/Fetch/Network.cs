@@ -13,7 +13,10 @@ internal sealed record Network(
 
     public SocketLimit Sockets { get; private init; } = SocketLimit.None;
 
-    /// <summary>The real network, for a process with a limit of descriptors. It has its own limit of concurrent lookups.</summary>
+    /// <summary>
+    /// The real network, within the process's limit on file descriptors. Each returned instance has its own limit on concurrent DNS
+    /// lookups.
+    /// </summary>
     public static Network Within(SocketLimit sockets)
     {
         var lookups = new SemaphoreSlim(Limits.LookupsMax);

@@ -13,7 +13,9 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
 {
     private const int SiteBytes = 200;
 
-    /// <summary>The pause after a 429 without a Retry-After, and how long a robots.txt counts as unreachable.</summary>
+    /// <summary>
+    /// The pause in milliseconds after a 429 without a Retry-After. An unreachable robots.txt is requested again after the same time.
+    /// </summary>
     private const uint BackoffMilliseconds = 1000;
 
     private readonly HttpFetcher _fetcher = new(new FetcherOptions { Settings = settings }, time, network);

@@ -29,7 +29,7 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
 
     public bool IsRepeated => message.Attempts > 1;
 
-    /// <summary>Whether it waits for a server. Then it needs no worker.</summary>
+    /// <summary>Whether the visit is waiting for a server. Meanwhile, its worker can run another visit.</summary>
     public bool IsWaiting => _request is not null;
 
     /// <summary>Whether a server has sent the headers of a response to this visit.</summary>
@@ -45,7 +45,7 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
         lend();
     }
 
-    /// <summary>Must be called before the deadline is disposed.</summary>
+    /// <summary>Records that the visit no longer waits for a server. Call it before the request's deadline is disposed.</summary>
     public void EndRequest()
     {
         lock (_gate)

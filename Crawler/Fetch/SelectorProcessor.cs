@@ -29,7 +29,7 @@ internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeP
         var start = visit.Body.Span.TrimStart(" \t\r\n"u8);
         var isBlank = start.IsEmpty && (type is "" || ContentType.IsHtml(type) || (scraper.ReadsJson && ContentType.IsJson(type)));
 
-        // Many servers send JSON with the content type of their other responses.
+        // Also accept text or HTML that starts like JSON, because many servers send JSON with the wrong content type.
         var mayBeJson =
             scraper.ReadsJson
             && (ContentType.IsJson(type) || (type is "text/plain" or "text/html" && start is [(byte)'{' or (byte)'[', ..]));

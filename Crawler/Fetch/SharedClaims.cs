@@ -203,7 +203,7 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     private QueueOperation[] Set(CanonicalUrl url, ulong revision, Kind kind, byte[] owner) =>
         [QueueOperation.Expect(KeyOf(url), revision), QueueOperation.Put(KeyOf(url), (byte[])[(byte)kind, .. owner])];
 
-    /// <summary>Returns null if a key has changed.</summary>
+    /// <summary>Commits a transaction. Returns null if it failed because a key no longer has its expected revision.</summary>
     private async Task<QueueReply?> TryAsync(QueueOperation[] operations, CancellationToken stop)
     {
         var reply = await store.ExecuteAsync(QueueCommand.Transact([plan.Guard, .. operations]), stop).ConfigureAwait(false);

@@ -36,7 +36,7 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
     public HostCircuits Circuits { get; init; } = new(plan);
 
-    /// <summary>The rules of a site that this node has read, however old; null if it has none.</summary>
+    /// <summary>The cached robots.txt rules for a URL's site, even if they have expired; null if this node has not read them.</summary>
     public RobotsRules? Peek(CanonicalUrl url) => _sites.GetValueOrDefault(url.Origin)?.Rules;
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace Wetware.Crawler.Fetch;
 /// </summary>
 internal sealed class SiteAccess(FetchSettings settings)
 {
-    /// <summary>The HTTP client sets these, or sends them only with a body.</summary>
+    /// <summary>The headers that a user may not set: the HTTP client sets them itself, or sends them only with a request body.</summary>
     private static readonly string[] s_reserved =
     [
         .. "Host Connection Keep-Alive Transfer-Encoding TE Upgrade Expect Accept-Encoding Proxy-Authorization".Split(' '),

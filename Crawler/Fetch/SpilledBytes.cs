@@ -83,7 +83,7 @@ internal sealed class SpilledBytes(CrawlBudget budget, uint account) : IDisposab
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Without a temporary folder that has room, the download waits for memory.
+            // The temporary file cannot be created or written. The download then waits for memory instead.
         }
 
         budget.AddSpilled(account, -ChunkBytes);

@@ -15,8 +15,8 @@ internal static class WarcReader
     /// <summary>The URLs with a successful response or a revisit record, each with its body if that is whole and in HTML.</summary>
     /// <param name="records">The records, not compressed.</param>
     /// <param name="stop">Cancels the reading.</param>
-    /// <exception cref="InvalidDataException">The file is no archive.</exception>
-    /// <exception cref="EndOfStreamException">It breaks off.</exception>
+    /// <exception cref="InvalidDataException">The file is not a WARC file.</exception>
+    /// <exception cref="EndOfStreamException">The file is truncated.</exception>
     public static async IAsyncEnumerable<(string Url, ReadOnlyMemory<byte>? Html)> ReadPagesAsync(
         Stream records,
         [EnumeratorCancellation] CancellationToken stop
@@ -54,7 +54,7 @@ internal static class WarcReader
         }
     }
 
-    /// <summary>Returns null at the end of the file.</summary>
+    /// <summary>Reads the header of the next record. Returns null at the end of the file.</summary>
     private static ResponseHeaders? ReadHead(Stream records)
     {
         var head = new StringBuilder();

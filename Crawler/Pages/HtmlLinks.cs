@@ -38,7 +38,7 @@ internal static partial class HtmlLinks
         return page.Base;
     }
 
-    /// <summary>The first prefix that XML declares for XHTML; empty if there is none.</summary>
+    /// <summary>The first namespace prefix that an XML document declares for XHTML; empty if there is none.</summary>
     private static string PrefixOf(ReadOnlySpan<char> xml)
     {
         var found = Declaration().EnumerateMatches(xml);

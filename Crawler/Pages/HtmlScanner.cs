@@ -145,7 +145,8 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
 
     private void SkipComment()
     {
-        // The dashes that open a comment can also be those of "-->", but not those of "--!>".
+        // A comment ends with "-->" or "--!>". Only "-->" may share its dashes with the opening "<!--": "<!-->" is a whole comment, but
+        // "<!--!>" is not.
         var comment = _rest;
         do
         {

@@ -13,11 +13,11 @@ internal static class HtmlText
 
     private static Dictionary<string, string> Entities => field ??= Table.Rows("entities").ToDictionary(row => row[0], Table.Text);
 
-    /// <summary>The text before the first of some characters, or all of it.</summary>
+    /// <summary>The text before the first occurrence of any character in <c>ends</c>; the whole text if none occurs.</summary>
     public static ReadOnlySpan<char> Before(ReadOnlySpan<char> text, string ends) =>
         text.IndexOfAny(ends) is >= 0 and var at ? text[..at] : text;
 
-    /// <summary>The first words of a text, so that a huge one does not become millions of strings.</summary>
+    /// <summary>Splits only the start of a text into words, so that a huge text does not become millions of strings.</summary>
     public static string[] Words(string? text, string separators = White) =>
         text is null ? [] : TextCut.At(text, Limits.WordCharactersMax).Split([.. separators], StringSplitOptions.RemoveEmptyEntries);
 
@@ -58,7 +58,8 @@ internal static class HtmlText
         {
             if (Entities.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text[..length], out var value))
             {
-                // "?a=1&copy=2" is a query, not a copyright sign.
+                // In an attribute, a reference without a semicolon stays text if "=", a letter or a digit follows: "?a=1&copy=2" is a
+                // query, and contains no copyright sign.
                 var isParameter = isAttribute && text[length - 1] != ';' && (length < letters || text[length..] is ['=', ..]);
                 return isParameter ? ("&", 0) : (value, length);
             }

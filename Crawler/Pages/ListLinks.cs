@@ -15,7 +15,7 @@ internal static class ListLinks
     /// <param name="isComplete">Whether the root is closed.</param>
     public static bool TryReadXml(ReadOnlySpan<char> xml, PageDraft page, int preambleMax, out bool isComplete)
     {
-        // Half a URL in a text that breaks off is not a link.
+        // Drop the text after the last tag, so that half a URL in a truncated document is not taken for a link.
         xml = preambleMax > 0 ? xml[..(xml.LastIndexOf('>') + 1)] : xml;
         var scanner = new HtmlScanner(preambleMax > 0 || xml.TrimStart(Blank) is ['<', ..] ? xml : [], Markup.Xml);
         isComplete = false;
@@ -34,7 +34,7 @@ internal static class ListLinks
         var isSitemap = LocalName(scanner.Tag.Name) is "urlset" or "sitemapindex";
         while (scanner.MoveNext())
         {
-            // The entries of a sitemap can have another prefix than its root.
+            // The entries of a sitemap can have a different namespace prefix from its root.
             prefix = isSitemap && LocalName(scanner.Tag.Name) is "url" or "sitemap" ? PrefixOf(scanner.Tag.Name) : prefix;
             var name = scanner.Tag.Name.StartsWith(prefix) ? scanner.Tag.Name[prefix.Length..] : scanner.Tag.Name;
             if (name is "entry")
@@ -63,7 +63,7 @@ internal static class ListLinks
 
         foreach (var line in (majority > 0 ? text : []).EnumerateLines())
         {
-            // A URL parser drops tabs, which would join a further column to the URL.
+            // Cut the line at the first tab. The URL parser removes tabs, so it would append the next column to the URL.
             var url = HtmlText.Before(line.Trim(Blank), "\t<");
             page.Add(LinkKinds.Pages, IsUrl(url) ? url.ToString() : null);
         }

@@ -70,8 +70,8 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     public bool Follows(LinkKinds kind) => (settings.Follow & kind) != 0;
 
     /// <summary>
-    /// Whether robots directives for this name apply to this crawler. As in robots.txt, a name ends at its first digit, so the crawler
-    /// "bot2" obeys what a site tells "bot2".
+    /// Whether robots directives for this name apply to this crawler. As in robots.txt, a name is compared only up to its first digit, so
+    /// "bot2" is read as "bot".
     /// </summary>
     public bool IsOurName(ReadOnlySpan<char> name) =>
         name.Equals("robots", StringComparison.OrdinalIgnoreCase)

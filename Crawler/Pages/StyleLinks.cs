@@ -31,7 +31,7 @@ internal static partial class StyleLinks
             return;
         }
 
-        // Only a match becomes a string, because a style sheet can be large.
+        // Match on spans, and allocate a string only for each match, because a style sheet can be large.
         foreach (var match in Reference.EnumerateMatches(css))
         {
             if (css[match.Index] != '/' && match.Length <= Limits.ReferenceCharactersMax)

@@ -53,7 +53,7 @@ internal sealed class ArticleBlocks
         }
     }
 
-    /// <summary>In the order of the page.</summary>
+    /// <summary>All blocks, in document order.</summary>
     public List<TextBlock> All { get; } = [];
 
     public TextContext this[int element] => _contexts[element];

@@ -278,7 +278,7 @@ internal sealed class ArticleBody
                 && block is { HeadingLevel: > 0 } or { Length: < LeadCharactersMin, EndsSentence: false, IsEntry: false, IsUnit: false }
             )
             {
-                // A caption can stand between a heading and its text.
+                // Skip captions when looking for the next block, because a caption can stand between a heading and its text.
                 var next = _blocks
                     .Skip(i + 1)
                     .Take(HeadBlocksMax)

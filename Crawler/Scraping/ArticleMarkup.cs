@@ -119,7 +119,9 @@ internal static partial class ArticleMarkup
         return Neutral.Replace(CamelCase.Replace(names, "-"), "");
     }
 
-    /// <summary>Whether a class of a CSS framework hides an element, and no other one shows it on larger screens.</summary>
+    /// <summary>
+    /// Whether an element has the CSS class "hidden", and no responsive class such as "md:block" that may show it on larger screens.
+    /// </summary>
     private static bool IsSwitchedOff(IElement element) =>
         element.ClassList.Contains("hidden") && element.ClassName?.Contains(':', StringComparison.Ordinal) == false;
 

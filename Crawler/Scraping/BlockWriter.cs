@@ -2,7 +2,9 @@ using System.Text;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Writes blocks of lines within quotes and list items, with bounded output. A container without content leaves nothing.</summary>
+/// <summary>
+/// Writes blocks of lines within quotes and list items, with bounded output. A container without content produces no output.
+/// </summary>
 internal sealed class BlockWriter
 {
     private readonly StringBuilder _text = new();
@@ -16,7 +18,9 @@ internal sealed class BlockWriter
 
     public void Separate() => _needsBlankLine = true;
 
-    /// <summary>Starts a container, whose first line has a mark and whose others have an indent.</summary>
+    /// <summary>
+    /// Starts a quote or a list item. Its first line is prefixed with <c>mark</c>, and its further lines with <c>indent</c>.
+    /// </summary>
     public void Open(string mark, string indent) => _containers.Add((mark, indent));
 
     public void Close()

@@ -64,7 +64,7 @@ internal static partial class Boilerplate
             "div" => element.ClassName is "navheader" or "navfooter",
             "footer" => element.ParentElement?.LocalName is not ("blockquote" or "figure"),
             "header" => !element.Ancestors<IElement>().Any(static one => one.LocalName is "article" or "section" || IsMain(one)),
-            // The headings of an accordion and of a sortable table are buttons.
+            // A button inside a heading is content: accordions and sortable tables put their heading texts into buttons.
             "button" => element.ParentElement?.LocalName is not (['h', _] or "th" or "dt"),
             "a" => element.ChildNodes is [IText { Data: "\u00B6" }],
             _ => false,

@@ -4,7 +4,10 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Reads preformatted text. Highlighters end its lines with line feeds, with br, or with a block for each.</summary>
+/// <summary>
+/// Reads preformatted text. Syntax highlighters separate lines by line feeds, by br elements, or by putting each line in its own block
+/// element.
+/// </summary>
 internal static partial class CodeText
 {
     [GeneratedRegex(
@@ -37,7 +40,9 @@ internal static partial class CodeText
         return code.Replace("\r\n", "\n").Replace('\r', '\n').Replace('\u00A0', ' ').ToString().TrimStart('\n').TrimEnd();
     }
 
-    /// <summary>The language by the convention of WHATWG HTML; empty if none is named.</summary>
+    /// <summary>
+    /// The programming language from a class such as "language-python" (the convention of WHATWG HTML); empty if none is named.
+    /// </summary>
     public static string LanguageOf(IElement element) =>
         $"{element.ClassName} {element.FirstElementChild?.ClassName}"
             .Split(' ')

@@ -79,9 +79,9 @@ internal sealed partial class FieldQuery
     [GeneratedRegex(@"\b(match|search)\s*\(", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex UnboundedFunction { get; }
 
-    /// <summary>The values in the order of the page. A null in JSON is no value.</summary>
+    /// <summary>The values in the order of the page. JSON nulls are skipped.</summary>
     /// <param name="page">The page.</param>
-    /// <param name="scope">Where it starts.</param>
+    /// <param name="scope">The element or JSON value from which the query starts.</param>
     /// <param name="isList">Whether the caller takes all values.</param>
     public IEnumerable<JsonNode> Values(PageData page, ItemScope scope, bool isList)
     {

@@ -8,7 +8,7 @@ namespace Wetware.Crawler.Scraping;
 /// </summary>
 internal static class Formulas
 {
-    /// <summary>The formula that an element stands for; null if it is none.</summary>
+    /// <summary>The formula that an element represents; null if the element is not a formula.</summary>
     public static (string Text, bool IsTex)? Of(IElement element, PageTree tree)
     {
         if (element.LocalName == "script")
@@ -46,7 +46,7 @@ internal static class Formulas
             : null;
     }
 
-    /// <summary>Whether an element holds one formula, so that nothing in it is clutter although parts are hidden.</summary>
+    /// <summary>Whether an element holds one formula. Its hidden parts belong to the formula, and must not be removed as clutter.</summary>
     public static bool IsFormula(IElement element) =>
         element.LocalName is "math" or "mjx-container"
         || (
@@ -98,7 +98,7 @@ internal static class Formulas
         );
     }
 
-    /// <summary>Puts a source on one line, without its comments and the wrapper of MediaWiki.</summary>
+    /// <summary>Puts TeX source on one line, and removes its comments and the wrapper that MediaWiki adds.</summary>
     private static string Clean(string tex)
     {
         const string Wrapper = @"{\displaystyle ";
@@ -107,7 +107,7 @@ internal static class Formulas
         tex = string.Join(' ', words);
         return tex.StartsWith(Wrapper, StringComparison.Ordinal) && tex.EndsWith('}') ? tex[Wrapper.Length..^1].TrimEnd() : tex;
 
-        // LaTeXML ends a line with an empty comment. Any other percent sign may be meant as one.
+        // LaTeXML ends lines with "%", an empty TeX comment. Remove only that, because any other "%" may be a real percent sign.
         static string WithoutComment(string line) =>
             line.TrimEnd() is [.. var start, not '\\' and not (>= '0' and <= '9') and var last, '%'] ? start + last : line;
     }

@@ -19,7 +19,7 @@ internal static class ImageSource
             )
             .Where(static one => !string.IsNullOrWhiteSpace(one));
 
-    /// <summary>The characters that an image stands for; null if it is no emoji.</summary>
+    /// <summary>The alt text of an emoji image; null if the element is not an emoji.</summary>
     public static string? EmojiOf(IElement element) =>
         element.LocalName == "img" && element.ClassList.Contains("emoji") && element.GetAttribute("alt") is { Length: > 0 } alt
             ? alt
@@ -30,7 +30,7 @@ internal static class ImageSource
         element.ClassName is { } names
         && (names.Contains("material-icons", StringComparison.Ordinal) || names.Contains("material-symbols", StringComparison.Ordinal));
 
-    /// <summary>The labels of the icons in an element, or its own.</summary>
+    /// <summary>The labels (aria-label, alt or title) of the icons inside an element, or else the element's own label.</summary>
     public static IEnumerable<string> Labels(IElement element, PageTree tree)
     {
         tree.CheckTime();

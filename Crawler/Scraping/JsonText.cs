@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Reads the JSON of a site into trees. Of a name that an object repeats, the last value counts, as in JavaScript.</summary>
+/// <summary>Parses a site's JSON into trees. If an object repeats a member name, the last value is used, as in JavaScript.</summary>
 internal static class JsonText
 {
     /// <summary>

@@ -2,7 +2,10 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Reads the HTML of KaTeX back as MathML. A stack, of class vlist, lists its rows from the bottom: the denominator comes first.</summary>
+/// <summary>
+/// Converts KaTeX's HTML back to MathML. KaTeX stacks rows in an element of class vlist, which lists them from the bottom up, so a
+/// denominator precedes its numerator.
+/// </summary>
 internal sealed class KatexLayout(IDocument document, PageTree tree)
 {
     private readonly MathBuilder _math = new(document);
@@ -88,12 +91,13 @@ internal sealed class KatexLayout(IDocument document, PageTree tree)
         }
     }
 
-    /// <summary>Returns null if the element only groups others.</summary>
+    /// <summary>Converts a structure, such as a fraction, to MathML. Returns null if the element only groups other elements.</summary>
     private IElement? StructureOf(IElement element)
     {
         if (element.LastElementChild is { } scripts && Is(scripts, "msupsub"))
         {
-            // With one script, the class vlist-t2 marks a subscript: only a stack that reaches below the baseline has it.
+            // If there is only a subscript or only a superscript, the class vlist-t2 tells which: KaTeX puts it only on a stack that
+            // reaches below the baseline.
             var (stem, levels) = (RowOf(element.Children.SkipLast(1)), StackOf(scripts));
             var name =
                 levels.Count > 1 ? "msubsup"

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Spells inline content in GitHub Flavored Markdown, so that a renderer shows the same characters.</summary>
+/// <summary>Writes inline content in GitHub Flavored Markdown, so that a renderer shows the same characters.</summary>
 internal static partial class MarkdownSyntax
 {
     /// <summary>

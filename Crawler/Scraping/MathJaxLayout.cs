@@ -23,7 +23,7 @@ internal sealed class MathJaxLayout(IDocument document, PageTree tree)
         return layout._math.Row([.. layout.PartsOf(formula).Select(layout.Read)]);
     }
 
-    /// <summary>Returns null for an element that serves only the layout.</summary>
+    /// <summary>The name of the MathML element that an element represents; null for an element that serves only the layout.</summary>
     private static string? NameOf(IElement element) =>
         (
             element.GetAttribute("data-mml-node")
@@ -58,7 +58,7 @@ internal sealed class MathJaxLayout(IDocument document, PageTree tree)
             return _math.Token(name, GlyphsOf(element));
         }
 
-        // The parts come in the order in which they are drawn.
+        // MathJax lists the parts in drawing order. Rearrange them into the order that MathML expects.
         var isSvg = element.LocalName == "g";
         var drawn = PartsOf(element).ToList();
         var ordered = (name, drawn) switch
@@ -95,7 +95,7 @@ internal sealed class MathJaxLayout(IDocument document, PageTree tree)
             return element.ChildElementCount == 0 ? element.TextContent : string.Concat(element.Children.Select(GlyphsOf));
         }
 
-        // Unicode has its italic h elsewhere, as Planck's constant.
+        // Map mathematical italic letters to ASCII. The italic h is outside their Unicode block, at U+210E (Planck constant).
         return code == '\u210E' ? "h"
             : code >= ItalicA && code < ItalicA + Letters.Length ? Letters[code - ItalicA].ToString()
             : char.ConvertFromUtf32(code);

@@ -36,7 +36,7 @@ internal sealed class MathText(PageTree tree)
             );
     }
 
-    /// <summary>The element that a wrapper with one child stands for.</summary>
+    /// <summary>Unwraps grouping elements that have a single child, and returns the innermost element.</summary>
     private static IElement Core(IElement element) =>
         element is { LocalName: "mrow" or "mstyle" or "mpadded", ChildElementCount: 1 } ? Core(element.FirstElementChild!) : element;
 
@@ -54,7 +54,7 @@ internal sealed class MathText(PageTree tree)
 
         if (element.ChildElementCount == 0 && name is not ("mfenced" or "msqrt"))
         {
-            // These are the invisible operators, such as that of a product.
+            // Remove the invisible operators U+2061 to U+2064, such as "invisible times".
             var text = string.Concat(element.TextContent.Where(static one => one is < '\u2061' or > '\u2064'));
             return name is "mspace" ? " "
                 : name is "mtext" ? text
@@ -106,7 +106,7 @@ internal sealed class MathText(PageTree tree)
             string.Concat(scripts.Select(static (text, i) => text is "" ? "" : (i % 2 == 0 ? "_" : "^") + Group(text)));
     }
 
-    /// <summary>Joins the parts of a row, and keeps those apart that would merge: x^2 and 3 are not x^23.</summary>
+    /// <summary>Joins the parts of a row, and separates parts that would otherwise merge: x^2 followed by 3 must not become x^23.</summary>
     private static string Row(IElement element, string[] parts)
     {
         var items = element.Children.Select(Core).Zip(parts).Where(static one => one.Second.Length > 0).ToList();

@@ -8,9 +8,9 @@ internal static class PageMetadata
 {
     private static readonly JsonDocumentOptions s_options = new() { MaxDepth = 48 };
 
-    /// <summary>The values of the scripts. A script with a list gives each of its entries.</summary>
+    /// <summary>The values of the page's JSON-LD scripts. A script with an array contributes each of its entries.</summary>
     /// <param name="tree">The page.</param>
-    /// <param name="broken">The number of scripts that are no JSON.</param>
+    /// <param name="broken">The number of scripts that are not valid JSON.</param>
     public static JsonArray JsonLd(PageTree tree, out int broken)
     {
         var (values, characters) = (new JsonArray(), 0);
@@ -44,7 +44,10 @@ internal static class PageMetadata
         return values;
     }
 
-    /// <summary>The OpenGraph properties, or else the other named meta tags. A name that is repeated has a list.</summary>
+    /// <summary>
+    /// The OpenGraph properties if <c>isOpenGraph</c> is set, and otherwise all other named meta tags. The values of a repeated name become
+    /// an array.
+    /// </summary>
     public static JsonObject Tags(PageTree tree, bool isOpenGraph) =>
         new(
             from meta in tree.Named("meta")

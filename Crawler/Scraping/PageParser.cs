@@ -63,7 +63,7 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
         );
         parser.Error += (_, _) => CheckCost();
 
-        // The generic overload, which takes a middleware, drops every text node that is only white space.
+        // Do not use the generic overload that takes a middleware: it drops every text node that is only white space.
         return parser.ParseDocument(source);
     }
 

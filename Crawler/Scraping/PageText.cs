@@ -203,7 +203,7 @@ internal sealed class PageText
 
     private void WriteFormula(string text, bool isTex, bool isApart)
     {
-        // The digits of a formula must not join those before it.
+        // Add a space before a formula that follows a digit, so that their digits do not merge into one number.
         if (isApart || (text.Length > 0 && char.IsDigit(_paragraph.Last)))
         {
             _paragraph.AddSpace();
@@ -323,7 +323,7 @@ internal sealed class PageText
             : '.';
         if (!follows && own != 1)
         {
-            // In CommonMark, only a list that starts with 1 can interrupt a paragraph.
+            // Start a new block, because in CommonMark only a list that starts with 1 can interrupt a paragraph.
             _blocks.Separate();
         }
 

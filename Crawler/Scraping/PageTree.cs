@@ -38,7 +38,7 @@ internal sealed class PageTree
 
     public Place this[int index] => _places[index];
 
-    /// <summary>The tree of the same document after a change.</summary>
+    /// <summary>Builds a new tree for the same document, after the document has been changed.</summary>
     public PageTree Renumber() => new(_places[0].Element, _url, _stop);
 
     /// <summary>A tree whose changes do not affect this one.</summary>
@@ -54,7 +54,7 @@ internal sealed class PageTree
         }
     }
 
-    /// <summary>Resolves a reference against the base of the page; null if it is no URL.</summary>
+    /// <summary>Resolves a reference against the base of the page; null if it is not a valid URL.</summary>
     public string? Resolve(string? reference) =>
         reference is { Length: <= Limits.ReferenceCharactersMax } ? UrlParser.Parse(reference, Base)?.ToString() : null;
 

@@ -26,7 +26,9 @@ internal sealed class Paragraph
 
     public bool EndsWithLineBreak => _gap == Gap.LineBreak;
 
-    /// <summary>The character that the next word would touch; a space for none.</summary>
+    /// <summary>
+    /// The character that would directly precede the next word; a space if the paragraph is empty or white space is pending.
+    /// </summary>
     public char Last => _gap == Gap.None && _open.Length > 0 ? _open[^1] : ' ';
 
     public void AddSpace() => _gap = _gap == Gap.None ? Gap.Space : _gap;

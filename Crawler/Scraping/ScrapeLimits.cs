@@ -31,13 +31,15 @@ internal static class ScrapeLimits
     /// <summary>The most items of a page.</summary>
     public const int ItemsMax = 20_000;
 
-    /// <summary>Fields of an item. Crawls with more are refused.</summary>
+    /// <summary>The maximum number of fields of an item. Crawls with more are refused.</summary>
     public const int FieldsMax = 128;
 
-    /// <summary>Characters of a selector, which bound the recursion of its parser. Crawls with longer ones are refused.</summary>
+    /// <summary>
+    /// The maximum length in characters of a selector, which bound the recursion of its parser. Crawls with longer ones are refused.
+    /// </summary>
     public const int SelectorCharactersMax = 1024;
 
-    /// <summary>Characters of the name of a field. Crawls with longer ones are refused.</summary>
+    /// <summary>The maximum length in characters of the name of a field. Crawls with longer ones are refused.</summary>
     public const int NameCharactersMax = 64;
 
     /// <summary>

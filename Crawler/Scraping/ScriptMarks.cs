@@ -28,7 +28,7 @@ internal static class ScriptMarks
             return ("", "");
         }
 
-        // Typesetters make a fraction of a superscript, a slash and a subscript.
+        // Recognize a fraction that is typeset as a superscript, a slash and a subscript.
         if (
             mark is "^"
                 ? IsFraction(element, static one => one.NextSibling, "sub")

@@ -99,7 +99,7 @@ internal sealed class SelectorChain
             _ => Descendants(tree, from, withSelf: false),
         };
 
-    /// <summary>The elements within some others, each once. Both are in ascending order.</summary>
+    /// <summary>The descendants of the elements in <c>from</c>, each once. The input and the result are in ascending order.</summary>
     public static IEnumerable<int> Descendants(PageTree tree, List<int> from, bool withSelf)
     {
         var next = 0;

@@ -3,7 +3,7 @@ namespace Wetware.Crawler.Scraping;
 /// <summary>Divides the text of a CSS selector.</summary>
 internal static class SelectorText
 {
-    /// <summary>The places of some characters that are not escaped, quoted or in brackets.</summary>
+    /// <summary>The positions of any of <c>characters</c> in a selector, except where they are escaped, quoted or in brackets.</summary>
     public static IEnumerable<int> Find(string text, string characters)
     {
         var (depth, quote) = (0, '\0');
@@ -32,7 +32,10 @@ internal static class SelectorText
         }
     }
 
-    /// <summary>The texts between such characters, each with the character before it. The first has a space.</summary>
+    /// <summary>
+    /// Splits a selector at the positions that <c>Find</c> returns. Each part comes with the separator before it, which is a space for the
+    /// first part.
+    /// </summary>
     public static IEnumerable<(char Before, string Text)> Split(string text, string characters)
     {
         var (start, before) = (0, ' ');
@@ -65,7 +68,10 @@ internal static class SelectorText
                     )
             );
 
-    /// <summary>An escape is one character, or up to six hexadecimal digits and a space (CSS Syntax, section 4.3.7).</summary>
+    /// <summary>
+    /// Finds the end of a CSS escape. After the backslash, an escape has one character, or up to six hexadecimal digits and an optional
+    /// space (CSS Syntax, section 4.3.7).
+    /// </summary>
     private static int EndOfEscape(string text, int at)
     {
         var digits = text.Skip(at + 1).Take(6).TakeWhile(char.IsAsciiHexDigit).Count();

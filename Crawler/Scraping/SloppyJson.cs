@@ -18,7 +18,7 @@ internal ref struct SloppyJson
     private SloppyJson(string text) => _rest = text;
 
     /// <summary>A JSON array of the objects and arrays in a script.</summary>
-    /// <exception cref="JsonException">It has text, but none of these.</exception>
+    /// <exception cref="JsonException">The script has text, but no object or array.</exception>
     public static string AsList(string script)
     {
         // A script without any quote is assumed to be HTML-escaped as a whole.

@@ -9,7 +9,7 @@ internal static class TableGrid
     /// <summary>The limit of colspan in WHATWG HTML.</summary>
     private const int SpanMax = 1000;
 
-    /// <summary>Whether a table holds data. Others only arrange the blocks of a page, or number the lines of code.</summary>
+    /// <summary>Whether a table holds data. Other tables only arrange the blocks of a page, or number the lines of code.</summary>
     public static bool IsData(IHtmlTableElement table)
     {
         var hasHeaders = table.Rows.Any(static row => row.Children.Any(static cell => cell.LocalName == "th"));
@@ -25,7 +25,7 @@ internal static class TableGrid
             );
     }
 
-    /// <summary>The rows that have cells, all of one length.</summary>
+    /// <summary>The rows that have cells, padded to the same number of columns.</summary>
     public static List<IElement?[]> Of(IEnumerable<IHtmlTableRowElement> rows)
     {
         var placed = new List<List<(int Column, IElement Cell)>>();

@@ -26,7 +26,7 @@ internal static partial class Twins
     )]
     private static partial Regex ResponsiveName { get; }
 
-    /// <summary>The classes of Tailwind and Bootstrap that hide an element from a width on, or show it only below one.</summary>
+    /// <summary>Matches the Tailwind and Bootstrap classes that show an element only on screens below a certain width.</summary>
     [GeneratedRegex(
         @"(^|\s)((?<width>sm|md|lg|xl):hidden|d-(?<width>sm|md|lg|xl)-none|visible-(?<width>xs))(?![a-z])",
         RegexOptions.ExplicitCapture,

@@ -67,16 +67,16 @@ internal sealed class WideContent
     /// <summary>Whether Readability has found enough text for an article.</summary>
     public bool HasArticle { get; }
 
-    /// <summary>The part of the content that belongs to that article.</summary>
+    /// <summary>The fraction of the content's text, from 0 to 1, that belongs to the article which Readability has found.</summary>
     public double ArticleShare => _weights[_root].Article / (_weights[_root].Shown + 1.0);
 
-    /// <summary>The part of the content that is in links.</summary>
+    /// <summary>The fraction of the content's text, from 0 to 1, that is in links.</summary>
     public double LinkShare => _weights[_root].Linked / (_weights[_root].Shown + 1.0);
 
     /// <summary>The elements of the content.</summary>
     public IEnumerable<IElement> Elements => Shown(_root).Select(i => _tree[i].Element);
 
-    /// <summary>The part of Readability's article that is in lists of teasers, such as cards, results or posts.</summary>
+    /// <summary>The fraction of Readability's article that is in lists of teasers, such as cards, results or posts.</summary>
     public double MeasureTeaserShare()
     {
         var (teasers, characters, end) = (new HashSet<int>(), 0, 0);
@@ -185,7 +185,10 @@ internal sealed class WideContent
         }
     }
 
-    /// <summary>The main element, or else the only article, or else the page.</summary>
+    /// <summary>
+    /// The index of the element in which to look for the content: the main element, or else the only article element, or else the root of
+    /// the page.
+    /// </summary>
     private int FindFrame()
     {
         var filled = Shown(0).Where(i => _weights[i].Shown > 0).ToList();
@@ -273,13 +276,13 @@ internal sealed class WideContent
     /// <summary>The amount and kinds of content in an element, without its omitted parts.</summary>
     private struct Weight
     {
-        /// <summary>Characters of text.</summary>
+        /// <summary>The number of characters of visible text.</summary>
         public int Shown { get; set; }
 
-        /// <summary>The number of those characters that belong to the article.</summary>
+        /// <summary>The number of visible characters that belong to the article.</summary>
         public int Article { get; set; }
 
-        /// <summary>The number of those characters that are in links.</summary>
+        /// <summary>The number of visible characters that are in links.</summary>
         public int Linked { get; set; }
 
         /// <summary>Whether it has code, a price, or a table with headers.</summary>

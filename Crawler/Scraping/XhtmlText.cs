@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Prepares XHTML for the HTML parser, for which an empty-element tag of a script would swallow the rest of the page.</summary>
+/// <summary>
+/// Prepares XHTML for the HTML parser by expanding self-closing tags. The parser would read a self-closing script tag as a start tag, and
+/// the rest of the page as its script.
+/// </summary>
 internal static partial class XhtmlText
 {
     public static string AsHtml(string xhtml) => EmptyElement().Replace(xhtml, "<${name}${attributes}></${name}>");

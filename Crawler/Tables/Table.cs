@@ -8,6 +8,6 @@ internal static class Table
     public static IEnumerable<string[]> Rows(string name) =>
         UnicodeTable.Rows(typeof(Table).Assembly, $"Wetware.Crawler.Tables.{name}.txt");
 
-    /// <summary>The text of the code points after a row's first word.</summary>
+    /// <summary>Converts the code points that follow the first word of a table row to a string.</summary>
     public static string Text(string[] row) => string.Concat(row.Skip(1).Select(word => char.ConvertFromUtf32(UnicodeTable.Number(word))));
 }

@@ -25,7 +25,7 @@ internal static class Percent
     public static string EncodeOctets(string text) => Ascii.IsValid(text) ? text : Encode(Encoding.Latin1.GetBytes(text), Opaque);
 
     /// <summary>
-    /// Gives escapes one spelling (RFC 3986, section 6.2.2): unreserved characters are unescaped, other escapes are in upper case, and
+    /// Normalizes percent-escapes (RFC 3986, section 6.2.2): unreserved characters are unescaped, other escapes are in upper case, and
     /// characters that need an escape get one.
     /// </summary>
     public static string Normalize(ReadOnlySpan<char> text)

@@ -63,7 +63,9 @@ internal static partial class Surt
                 .OrderBy(static one => string.Join('\0', one.Split('=', 2)), StringComparer.Ordinal)
         );
 
-    /// <summary>Undoes escapes until none is left, also those that this reveals. Each character of the result is one byte.</summary>
+    /// <summary>
+    /// Decodes percent-escapes repeatedly until none is left, so "%2541" becomes "A". Each character of the result stands for one byte.
+    /// </summary>
     private static string Unescape(string text)
     {
         var (bytes, count) = (new char[text.Length], 0);
@@ -95,7 +97,7 @@ internal static partial class Surt
         return text.ToString();
     }
 
-    /// <summary>The folder in which ASP.NET keeps a session without cookies.</summary>
+    /// <summary>Matches the path segment in which ASP.NET stores the id of a cookieless session.</summary>
     [GeneratedRegex(@"(?<=/)\((([a-z]\([0-9a-z]{24}\))+|[0-9a-z]{24})\)/(?=[^?]+\.aspx)", Options, matchTimeoutMilliseconds: -1)]
     private static partial Regex PathSession();
 }

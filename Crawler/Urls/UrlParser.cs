@@ -38,7 +38,7 @@ public static class UrlParser
         }
         else
         {
-            // A base with an opaque path takes only a fragment.
+            // Against a base with an opaque path, such as a mailto: URL, only a reference that is just a fragment can be resolved.
             parsed =
                 from is { Authority: not null } or { Path: ['/', ..] } ? Locate(new WebUrl(from.Value.Scheme), text, from)
                 : text.IsEmpty && !hasQuery && hasFragment ? from
