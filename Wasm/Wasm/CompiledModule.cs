@@ -45,7 +45,9 @@ public sealed class CompiledModule : IModule
 
     internal ModuleCode Code => _code;
 
-    /// <summary>The initial content of the memory, which instances map copy-on-write. Created for the first instance.</summary>
+    /// <summary>
+    /// The initial content of the memory, which instances map copy-on-write. It is created when the first instance needs it.
+    /// </summary>
     internal MemoryImage? Image => _image.Value;
 
     /// <summary>Decodes, validates and compiles a module.</summary>

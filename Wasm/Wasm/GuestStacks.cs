@@ -37,7 +37,8 @@ public sealed class GuestStacks
                 _total > share.TotalBytesMax && _held.MaxBy(static held => held.Value).Key is { } deepest && _total > deepest.TotalBytesMax
             )
             {
-                // The evicted guest needs this lock to return its share, so its store cannot be disposed during the eviction.
+                // Evicting under the lock is safe: the evicted guest needs this lock to return its share, so its store cannot be disposed
+                // meanwhile.
                 Release(deepest);
                 deepest.Evict();
             }

@@ -9,7 +9,7 @@ namespace Wetware.Wasm;
 /// its other threads share runtime locks with them. Guests that have just started or have just finished waiting have their own queue, so
 /// they do not wait behind CPU-bound guests. Safe for concurrent use.
 /// </summary>
-/// <param name="count">The guests of each queue that run at a time, such as the number of processors.</param>
+/// <param name="count">The maximum number of guests of each queue that run at a time, such as the number of processors.</param>
 public sealed class GuestTurns(int count)
 {
     // While other guests wait, a time slice ends after one whole tick. A switch takes some tens of microseconds.
@@ -27,7 +27,7 @@ public sealed class GuestTurns(int count)
     private readonly Line[] _lines = [new(), new()];
     private long _ticks;
 
-    // Invariant: true if a guest waits.
+    // Whether the scheduler's ticks are running. Invariant: true whenever a guest waits for a time slice.
     private bool _isTicking;
 
     /// <summary>Waits for a time slice, or until the store is stopped.</summary>

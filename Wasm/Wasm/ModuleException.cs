@@ -13,7 +13,7 @@ public sealed class ModuleException : Exception
         Reason = reason;
     }
 
-    /// <summary>For an engine whose reason already names the place.</summary>
+    /// <summary>Creates the exception without an offset, for an engine whose error message already says where the error is.</summary>
     internal ModuleException(ModuleFault fault, string reason)
         : base(reason) => (Fault, Reason) = (fault, reason);
 

@@ -11,7 +11,7 @@ public sealed record ModuleLimits
     /// <summary>Pages of 64 KiB in the 32-bit address space, which is the maximum of the format.</summary>
     public const uint MemoryPagesCeiling = 65_536;
 
-    /// <summary>Memories of a module. Each reserves up to 4 GiB of addresses.</summary>
+    /// <summary>The maximum number of memories of a module. Each reserves up to 4 GiB of addresses.</summary>
     internal const int MemoriesMax = 8;
 
     /// <summary>
@@ -32,7 +32,7 @@ public sealed record ModuleLimits
     /// </summary>
     internal const int LegacyBlocksMax = 200_000;
 
-    /// <summary>Bytes that the translation of legacy exceptions may add. A try takes about 40.</summary>
+    /// <summary>The maximum number of bytes that the translation of legacy exceptions may add. A try takes about 40.</summary>
     internal const int LegacyGrowthBytesMax = 32 << 20;
 
     /// <summary>
@@ -49,19 +49,19 @@ public sealed record ModuleLimits
     /// <summary>The default limits.</summary>
     public static ModuleLimits Default { get; } = new();
 
-    /// <summary>Bytes of a module. 64 MiB is enough for all tested programs from Go and C++.</summary>
+    /// <summary>The maximum size in bytes of a module. 64 MiB is enough for all tested programs from Go and C++.</summary>
     public int ModuleBytesMax { get; init; } = 64 << 20;
 
-    /// <summary>Function types of a module.</summary>
+    /// <summary>The maximum number of function types of a module.</summary>
     public int TypesMax { get; init; } = 100_000;
 
-    /// <summary>Functions of a module, including imports. Each takes about 1 KB of compiler memory.</summary>
+    /// <summary>The maximum number of functions of a module, including imports. Each takes about 1 KB of compiler memory.</summary>
     public int FunctionsMax { get; init; } = 100_000;
 
-    /// <summary>Imports of a module, of all kinds.</summary>
+    /// <summary>The maximum number of imports of a module, of all kinds.</summary>
     public int ImportsMax { get; init; } = 10_000;
 
-    /// <summary>Exports of a module, of all kinds.</summary>
+    /// <summary>The maximum number of exports of a module, of all kinds.</summary>
     public int ExportsMax { get; init; } = 100_000;
 
     /// <summary>
@@ -70,24 +70,25 @@ public sealed record ModuleLimits
     /// </summary>
     public int GlobalsMax { get; init; } = 100_000;
 
-    /// <summary>Tables of a module, including imports.</summary>
+    /// <summary>The maximum number of tables of a module, including imports.</summary>
     public int TablesMax { get; init; } = 100;
 
     /// <summary>The maximum number of element segments of a module, and separately of its data segments.</summary>
     public int SegmentsMax { get; init; } = 100_000;
 
-    /// <summary>Elements of all element segments together. Each instance may allocate memory for them.</summary>
+    /// <summary>The maximum number of elements of all element segments together. Each instance may allocate memory for them.</summary>
     public int SegmentElementsMax { get; init; } = 10_000_000;
 
     /// <summary>
-    /// Locals of a function, including parameters. They take stack space, so the spare stack below a guest's limit depends on this value.
+    /// The maximum number of locals of a function, including parameters. They take stack space, so the spare stack below a guest's limit
+    /// depends on this value.
     /// </summary>
     public int LocalsMax { get; init; } = 50_000;
 
     /// <summary>The maximum number of parameters of a function type, and separately of its results.</summary>
     public int ParametersMax { get; init; } = 1_000;
 
-    /// <summary>Bytes of one function's body. The JIT's time for a function depends on it.</summary>
+    /// <summary>The maximum size in bytes of one function's body. The JIT's time for a function depends on it.</summary>
     public int BodyBytesMax { get; init; } = 8 << 20;
 
     /// <summary>The deepest nesting of blocks.</summary>
@@ -99,15 +100,17 @@ public sealed record ModuleLimits
     /// </summary>
     public int OperandsMax { get; init; } = 2_000;
 
-    /// <summary>Targets of one br_table.</summary>
+    /// <summary>The maximum number of targets of one br_table.</summary>
     public int BranchTargetsMax { get; init; } = 65_536;
 
-    /// <summary>Processor time to compile one module. The managed engine compiles small functions later, at their first calls.</summary>
+    /// <summary>
+    /// The maximum processor time to compile one module. The managed engine compiles small functions later, at their first calls.
+    /// </summary>
     public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Bytes of memory to compile one module. Wasmtime's compiler process is killed at this limit. The managed engine applies it to an
-    /// estimate.
+    /// The maximum memory in bytes to compile one module. Wasmtime's compiler process is killed at this limit. The managed engine applies
+    /// it to an estimate.
     /// </summary>
     public long CompileBytesMax { get; init; } = 2L << 30;
 

@@ -60,7 +60,7 @@ public sealed unsafe class Store : IDisposable, IPreemptible
     /// <summary>Cancelled when the store's guests must stop. Host functions that wait must observe it.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
-    /// <summary>The remaining instructions; null if there is no limit.</summary>
+    /// <summary>The number of instructions that the store's guests may still execute; null if there is no limit.</summary>
     public long? FuelLeft => Options.Fuel is null ? null : Fuel.Left;
 
     /// <summary>The number of instances in the store.</summary>
@@ -115,7 +115,8 @@ public sealed unsafe class Store : IDisposable, IPreemptible
             _contexts.Add(context);
             if (results > _referenceResults.Length)
             {
-                // No results are in the buffer during an instantiation, because the start function has not run yet.
+                // Replacing the result buffers is safe: they hold no results during an instantiation, because the start function has not
+                // run yet.
                 _results = GC.AllocateArray<byte>(results * Global.SlotBytes, pinned: true);
                 _referenceResults = new object?[results];
                 _contexts.ForEach(Share);

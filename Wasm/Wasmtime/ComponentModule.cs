@@ -11,7 +11,7 @@ internal sealed class ComponentModule : IModule
 {
     public const string Entry = "_start";
 
-    // Wasmtime finds every version 0.2.x by this name.
+    // The name of the interface that a command exports. Wasmtime matches this name to every version 0.2.x.
     private const string RunInterface = "wasi:cli/run@0.2.0";
 
     private readonly EngineSettings _settings;

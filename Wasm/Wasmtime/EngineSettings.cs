@@ -10,7 +10,8 @@ namespace Wetware.Wasmtime;
 /// </summary>
 internal sealed record EngineSettings(bool Fuel, bool Version3, bool UsesImages, int StackBytes, int PooledInstances = 0)
 {
-    // Elements of a pooled table, for which each slot reserves addresses. Large programs have about 50,000.
+    // The maximum number of elements of a table in the instance pool. Each slot of the pool reserves address space for that many. Large
+    // programs have about 50,000.
     private const int PooledTableElements = 1 << 20;
 
     private static readonly ConcurrentDictionary<EngineSettings, Lazy<nint>> s_engines = new();

@@ -7,7 +7,7 @@ namespace Wetware.Wasmtime;
 /// <summary>Converts the errors and traps of the native Wasmtime library to exceptions, and deletes them.</summary>
 internal static unsafe class Faults
 {
-    // A message can quote names from a module, which can have any length.
+    // The maximum length of an error message in characters. A message can quote names from a module, which can have any length.
     private const int MessageCharactersMax = 400;
 
     private static readonly TrapKind[] s_kinds =

@@ -3,7 +3,9 @@ using Wetware.Wasmtime.Interop;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>The imports and exports of a module. A function has a type here only if it uses numbers and vectors alone.</summary>
+/// <summary>
+/// The imports and exports of a module. A function's type is recorded only if all its parameters and results are numbers or vectors.
+/// </summary>
 internal sealed unsafe class Signatures
 {
     private static readonly ExternKind[] s_kinds =

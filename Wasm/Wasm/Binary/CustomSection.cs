@@ -10,7 +10,7 @@ internal static class CustomSection
 {
     private const int FunctionNames = 1;
 
-    // Long names are cut, so that messages stay small.
+    // The maximum length of a function name in characters. Longer names are truncated, so that error messages stay small.
     private const int NameCharsMax = 200;
 
     public static void Read(ModuleDefinition module, string name, ByteReader section)

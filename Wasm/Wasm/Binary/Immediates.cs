@@ -64,7 +64,10 @@ internal static class Immediates
         }
     }
 
-    /// <summary>Whether the instruction after <see cref="Op.GcPrefix"/> has flags, a label and two types.</summary>
+    /// <summary>
+    /// Whether the instruction after <see cref="Op.GcPrefix"/> is br_on_cast or br_on_cast_fail, whose immediates are flags, a label and
+    /// two types.
+    /// </summary>
     public static bool IsCastBranch(ByteReader code) => code.U32() is 24 or 25;
 
     private static long Count(ref ByteReader code, int opcode) =>

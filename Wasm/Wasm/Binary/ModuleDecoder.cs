@@ -6,7 +6,8 @@ internal static class ModuleDecoder
     private const uint Magic = 0x6d736100;
     private const uint Version = 1;
 
-    // The order of the sections. The data count, number 12, precedes the code. The tags, number 13, precede the globals.
+    // For each section id, the position at which the section must appear. The data count section (id 12) precedes the code, and the tag
+    // section (id 13) precedes the globals.
     private static readonly int[] Rank = [0, 1, 2, 3, 4, 5, 7, 8, 9, 10, 12, 13, 11, 6];
 
     public static ModuleDefinition Decode(ReadOnlyMemory<byte> bytes, ModuleLimits limits)

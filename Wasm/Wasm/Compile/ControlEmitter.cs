@@ -112,7 +112,8 @@ internal sealed class ControlEmitter(
         stack.Slots.SpillAll(condition);
         if (parameters > 0 && condition == 1)
         {
-            // The condition must not be above the parameters on the IL stack while they are saved.
+            // Set the condition aside first, because it lies above the block's parameters on the IL stack, and they must be moved to their
+            // slots.
             var saved = stack.Take();
             stack.Slots.SlotTop(parameters);
             stack.Emit(saved);
@@ -197,7 +198,7 @@ internal sealed class ControlEmitter(
         stack.Truncate(block.Height);
         if (block.Opcode == Op.If)
         {
-            // Without an else, the parameters are the results. They are in their slots.
+            // An if without an else passes its parameters on as its results. They are already in their slots, so no code is needed.
             Il.MarkLabel(block.Else);
             IsReachable = true;
         }

@@ -16,15 +16,16 @@ internal static class FrameEstimate
     /// </summary>
     public const int UncheckedBytesMax = 64 << 10;
 
-    // A local or parameter of the widest type.
+    // The frame bytes that are assumed for each local and parameter: the size of the widest type, v128.
     private const int SlotBytes = 16;
 
     // The frame bytes of one operand position, which has an IL local for each type that it ever holds: 16 for a vector, and 8 each for four
     // number types and two reference types.
     private const int OperandBytes = 64;
 
-    // The JIT's temporaries. Measured for .NET 10 on x64 in bytes of frame per byte of code, with functions that keep every result: i32
-    // 0.6, i64 1.5, f64 2.0, vectors 4.0 (local.get, v128.not, local.tee: 48,016 bytes for 12,004).
+    // The frame bytes that are assumed for the JIT's temporaries, per byte of WebAssembly code. Measured for .NET 10 on x64 in bytes of
+    // frame per byte of code, with functions that keep every result: i32 0.6, i64 1.5, f64 2.0, vectors 4.0 (local.get, v128.not,
+    // local.tee: 48,016 bytes for 12,004).
     private const int BytesPerCodeByte = 4;
 
     public static int Bytes(FunctionType type, FunctionBody body) =>

@@ -20,7 +20,8 @@ internal sealed class FunctionCompiler(
     // RyuJIT compiles larger methods without optimisation (its DEFAULT_MIN_OPTS limits for code size and block count).
     private const int OptimisedIlBytesMax = 60_000;
 
-    // With more locals, code that zeroes them one by one would be a large part of the function.
+    // The maximum number of locals that emitted code zeroes one by one. A function with more uses InitLocals, because the zeroing code
+    // would be a large part of it.
     private const int ZeroedLocalsMax = 100;
 
     // A function with more bytes of code than this checks at its entry whether the guest was stopped, even if it has no calls or loops.

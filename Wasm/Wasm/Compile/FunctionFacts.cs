@@ -20,7 +20,7 @@ internal sealed record FunctionFacts(bool Calls, bool Loops, bool UsesMemory, In
         var (calls, loops, memory) = (false, false, false);
         var zeros = IntegerTypes.None;
 
-        // The entry into the function costs one unit.
+        // The entry into the function costs one unit of fuel.
         var costs = options.Fuel ? new List<int> { 1 } : null;
         var reader = new InstructionReader(new ByteReader(body.Code.Span, body.Offset), options.Limits);
         while (!reader.AtEnd)

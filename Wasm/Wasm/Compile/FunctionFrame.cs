@@ -90,7 +90,8 @@ internal sealed class FunctionFrame
     }
 
     /// <summary>
-    /// A temporary, valid until two more of its type are requested, because an address and a value may have the same type.
+    /// Returns a temporary IL local. Two locals of each type are used alternately, because one instruction may need an address and a value
+    /// of the same type. So the result is valid until two more of its type are requested.
     /// </summary>
     public LocalBuilder Temporary(ValType type)
     {

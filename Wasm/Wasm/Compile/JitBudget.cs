@@ -8,7 +8,8 @@ namespace Wetware.Wasm.Compile;
 /// </summary>
 internal sealed class JitBudget(long bytesMax)
 {
-    // The JIT's memory for a byte of IL in a large function. The worst measured kind of code, only calls, took 470.
+    // The estimated bytes of JIT memory per byte of IL in a large function. The worst measured case, a function that consists only of
+    // calls, took 470.
     private const int JitBytesPerIlByte = 512;
 
     // The memory per byte of IL for the emitter's buffers, the metadata and the machine code.
@@ -17,8 +18,8 @@ internal sealed class JitBudget(long bytesMax)
     // Each local or parameter is charged as this many bytes of IL.
     private const int IlBytesPerLocal = 4;
 
-    // The largest function that the JIT compiles at its first call. Larger ones are compiled with the module, so that no running guest
-    // spends much time or memory in the JIT.
+    // The size in IL bytes of the largest function that the JIT compiles at its first call. Larger ones are compiled with the module, so
+    // that no running guest spends much time or memory in the JIT.
     private const int LazyIlBytesMax = 8 << 10;
 
     /// <summary>Bytes of IL of the finished functions.</summary>

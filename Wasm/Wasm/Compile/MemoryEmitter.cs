@@ -78,7 +78,10 @@ internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, Mod
         }
     }
 
-    /// <summary>Called where several paths join: a check on one path does not apply to the others.</summary>
+    /// <summary>
+    /// Forgets which addresses have been bounds-checked. Called where control flow paths join, because a check on one path does not cover
+    /// the others.
+    /// </summary>
     public void Forget() => _checked.Clear();
 
     public void Changed(int local) => _checked.Remove(local);

@@ -100,10 +100,10 @@ internal sealed class NumericEmitter
     }
 
     /// <summary>
-    /// Emits a binary operation whose operands may be bit rotations, which must stay hidden from the JIT because it miscompiles their
-    /// comparison with zero. If both are rotations, the result needs hiding too, because one may be known to be zero. If only one is, the
-    /// zero that hides it (a value that the JIT does not know) is added to the other operand, so that the rotation does not wait for the
-    /// addition.
+    /// Emits a binary operation whose operands may be bit rotations. The JIT miscompiles a rotation that is compared with zero, so
+    /// rotations are hidden from it by adding a zero whose value it does not know. If one operand is a rotation, that zero is added to the
+    /// other operand, so that the processor can rotate and add in parallel. If both are rotations, the result is hidden instead, because
+    /// the JIT may know that one of them is zero.
     /// </summary>
     private void Combine(int opcode)
     {
@@ -151,8 +151,8 @@ internal sealed class NumericEmitter
     }
 
     /// <summary>
-    /// Emits i64.shr_u with a count that is hidden from the JIT, so that the JIT cannot combine two shifts into a faulty rotation. If the
-    /// count is constant, only the shift waits for the addition that hides it.
+    /// Emits i64.shr_u. It adds to the shift count a zero whose value the JIT does not know, so that the JIT cannot combine two shifts into
+    /// a faulty rotation. With a constant count, that addition does not depend on the shifted value, and so costs little.
     /// </summary>
     private void ShiftRight64()
     {
@@ -280,7 +280,8 @@ internal sealed class NumericEmitter
         string[] truncations = [nameof(Truncation.I32S), nameof(Truncation.I32U), nameof(Truncation.I64S), nameof(Truncation.I64U)];
         for (var i = 0; i < 4; i++)
         {
-            // f32_s, f32_u, f64_s, f64_u. An f32 converts to f64 without loss.
+            // The truncation opcodes come in the order f32_s, f32_u, f64_s, f64_u. Both widths use the same methods, because an f32
+            // converts to f64 without loss.
             table[0xa8 + i] = Sited(truncations[i & 1]);
             table[0xae + i] = Sited(truncations[2 + (i & 1)]);
         }

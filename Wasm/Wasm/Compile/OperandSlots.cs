@@ -57,7 +57,7 @@ internal sealed class OperandSlots(List<Operand> operands, FunctionFrame frame)
     /// <summary>Moves the top operands from the IL stack to slots. Those below stay.</summary>
     public void SpillTop(int count) => SpillFrom(operands.Count - count);
 
-    /// <summary>Moves the operands from a depth on from the IL stack to slots.</summary>
+    /// <summary>Moves the operands at depth <c>first</c> and above from the IL stack to their slots.</summary>
     public void SpillFrom(int first)
     {
         Invariant.Check(first >= 0 && first <= operands.Count);
@@ -188,7 +188,7 @@ internal sealed class OperandSlots(List<Operand> operands, FunctionFrame frame)
         operands[i] = operands[i] with { Pending = Pending.Nothing };
     }
 
-    /// <summary>Whether one of the lowest operands is on the IL stack.</summary>
+    /// <summary>Whether any operand at a depth less than <c>below</c> is on the IL stack.</summary>
     private bool HasStack(int below)
     {
         for (var i = 0; i < below; i++)

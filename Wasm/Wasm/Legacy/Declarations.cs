@@ -95,7 +95,7 @@ internal sealed class Declarations(ModuleEditor editor)
 
     private static void SkipRange(ref ByteReader section) => Immediates.Numbers(ref section, 1 + (section.U8() & 1));
 
-    // The numbers from here on are those of the core specification, sections 5.3 and 5.5.
+    // The numeric codes in the following methods are those of the core specification, sections 5.3 and 5.5.
     private void Group(ref ByteReader section)
     {
         for (var count = section.Peek() == GroupMark && section.U8() == GroupMark ? section.U32() : 1; count > 0; count--)

@@ -16,7 +16,7 @@ internal sealed class FunctionTranslator(ModuleEditor editor, Declarations decla
     // The number of open blocks in the new code.
     private int _depth;
 
-    // The next free local for an exception, and the end of those that were used.
+    // The index of the next free local for holding a caught exception, and the index after the highest local used so far.
     private long _local;
     private long _localsEnd;
 

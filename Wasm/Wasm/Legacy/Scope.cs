@@ -20,7 +20,7 @@ internal sealed class Scope(int opcode)
 
     public bool IsTarget { get; set; }
 
-    /// <summary>The depth, in the translated code, of the block that branches to this scope target.</summary>
+    /// <summary>The depth, in the translated code, of the block that is the target of branches to this scope.</summary>
     public int Label { get; set; }
 
     /// <summary>The depth of the new block that receives delegated exceptions.</summary>

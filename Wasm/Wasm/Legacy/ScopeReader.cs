@@ -61,7 +61,7 @@ internal static class ScopeReader
         return code.AtEnd ? all : throw code.Malformed("code after the end of a function");
     }
 
-    /// <summary>Reads a label.</summary>
+    /// <summary>Reads a label index, and returns the open scope that it refers to.</summary>
     public static Scope Labelled(List<Scope> open, ref ByteReader code)
     {
         var (at, label) = (code.Offset, code.U32());

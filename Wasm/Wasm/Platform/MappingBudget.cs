@@ -9,13 +9,15 @@ namespace Wetware.Wasm.Platform;
 /// </summary>
 internal sealed class MappingBudget(long countMax)
 {
-    /// <summary>Mappings of a linear memory: its pages, and the reserved addresses before and behind them.</summary>
+    /// <summary>
+    /// The number of mappings of a linear memory: one for its usable pages, and one each for the reserved addresses before and after them.
+    /// </summary>
     public const int PerMemory = 3;
 
     /// <summary>The additional mappings of a memory with a copy-on-write image, which splits the memory's mapping.</summary>
     public const int PerImage = 2;
 
-    /// <summary>Mappings of a thread: its stack and its guard page. See <see cref="SignalStack"/>.</summary>
+    /// <summary>The number of mappings of a thread: its stack and its guard page. See <see cref="SignalStack"/>.</summary>
     public const int PerThread = 2;
 
     private const string Setting = "/proc/sys/vm/max_map_count";
@@ -38,7 +40,9 @@ internal sealed class MappingBudget(long countMax)
         }
     }
 
-    /// <summary>Counts mappings that already exist, or with a negative count, those that are gone.</summary>
+    /// <summary>
+    /// Adds mappings to the count without checking the limit, and returns the new total. A negative count releases mappings.
+    /// </summary>
     public long Add(int count)
     {
         var now = Interlocked.Add(ref _count, count);

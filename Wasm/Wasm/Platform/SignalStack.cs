@@ -40,7 +40,9 @@ internal readonly unsafe partial struct SignalStack : IDisposable
     /// <summary>Restores the runtime's signal stack, so that the runtime releases it when the thread ends.</summary>
     public void Dispose() => _ = _previous.Length > 0 && Remap(ProtReadWrite) && Exchange(_previous, out _) == 0;
 
-    /// <summary>A stack that does not consist of whole pages is left as it is.</summary>
+    /// <summary>
+    /// Maps the runtime's signal stack again with the given protection. A stack that does not consist of whole pages is left as it is.
+    /// </summary>
     private bool Remap(int protection) =>
         _previous.Length == 0
         || (_previous.Start | _previous.Length) % (nuint)Environment.SystemPageSize != 0

@@ -5,7 +5,8 @@ namespace Wetware.Wasm.Runtime;
 /// </summary>
 internal static unsafe class BulkMemory
 {
-    // At 5 GB/s, a part takes 1 ms. Stopping a guest may take 10 ms.
+    // The number of bytes that are copied between two checks for a stop. At 5 GB/s they take about 1 ms, well within the 10 ms that
+    // stopping a guest may take.
     private const uint PieceBytes = 4 << 20;
 
     public static int Size(int memory, InstanceContext context) => (int)context.Memories[memory].Pages;

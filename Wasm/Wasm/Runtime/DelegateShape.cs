@@ -31,7 +31,7 @@ internal sealed class DelegateShape
         Type = new FunctionType(Array.ConvertAll(ParameterTypes, ValueType), Array.ConvertAll(ResultTypes, ValueType));
     }
 
-    // A ValueTuple with more than seven elements is nested.
+    // The maximum number of results of a delegate. A ValueTuple with more than seven elements is nested, which is not supported.
     private const int MaxResults = 7;
 
     public MethodInfo Invoke { get; }

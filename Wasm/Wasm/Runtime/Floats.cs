@@ -62,21 +62,30 @@ internal static class Floats
             (BitConverter.DoubleToInt64Bits(a) & long.MaxValue) | (BitConverter.DoubleToInt64Bits(b) & long.MinValue)
         );
 
-    /// <summary>f32.demote_f64. The JIT would remove a plain cast after a promotion, although it changes a signalling NaN.</summary>
+    /// <summary>
+    /// f32.demote_f64. A plain cast is not enough: the JIT would remove a promotion followed by a demotion, although the pair must turn a
+    /// signalling NaN into a quiet one.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static float Demote(double a) =>
         Sse2.IsSupported
             ? Sse2.ConvertScalarToVector128Single(Vector128<float>.Zero, Vector128.CreateScalarUnsafe(a)).ToScalar()
             : DemoteOutOfLine(a);
 
-    /// <summary>f64.promote_f32, for the same reason.</summary>
+    /// <summary>
+    /// f64.promote_f32. Like <c>Demote</c>, it avoids a plain cast, which the JIT could remove although it must turn a signalling NaN into
+    /// a quiet one.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Promote(float a) =>
         Sse2.IsSupported
             ? Sse2.ConvertScalarToVector128Double(Vector128<double>.Zero, Vector128.CreateScalarUnsafe(a)).ToScalar()
             : PromoteOutOfLine(a);
 
-    /// <summary>f32.convert_i64_u, rounded once. Halving keeps the lowest bit set if any removed bit was.</summary>
+    /// <summary>
+    /// f32.convert_i64_u, rounded only once. A value too large for a signed conversion is halved first, and the dropped bit is ORed into
+    /// the lowest bit so that it still affects the rounding.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static float ToSingle(ulong a)
     {

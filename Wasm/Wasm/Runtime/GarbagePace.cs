@@ -8,10 +8,11 @@ namespace Wetware.Wasm.Runtime;
 /// </summary>
 internal sealed class GarbagePace
 {
-    // If guests allocated less than this between two collections, they are not blamed for the second one.
+    // If guests allocated fewer bytes than this between two garbage collections, they are not made to sleep for the second collection.
     private const long BlamedBytes = 1 << 20;
 
-    // A shorter GC pause is harmless and is ignored. A pause is counted only up to the maximum, because a longer one has other causes.
+    // GC pauses below the minimum are harmless, and are ignored. A pause counts only up to the maximum, because guests do not cause longer
+    // pauses.
     private const long PauseMillisecondsMin = 20;
     private const long PauseMillisecondsMax = 1_000;
 

@@ -57,7 +57,8 @@ internal sealed class HostThunk
             il.Emit(OpCodes.Stloc, returned);
         }
 
-        // An overflow in emitted code means a memory access out of bounds. One from the host function must be distinguishable.
+        // Wrap an OverflowException of the host function. Unwrapped, it would be taken for an out-of-bounds memory access, which emitted
+        // code signals with the same exception.
         il.BeginCatchBlock(typeof(OverflowException));
         il.Emit(
             OpCodes.Call,

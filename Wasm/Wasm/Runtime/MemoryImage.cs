@@ -11,8 +11,8 @@ namespace Wetware.Wasm.Runtime;
 /// </summary>
 internal sealed partial class MemoryImage
 {
-    // The least data for which an image is created. Copying one page makes the system allocate it, which costs as much as mapping the
-    // image.
+    // The minimum size in bytes of the data for which an image is created. Copying even one page makes the system allocate it, which costs
+    // as much as mapping the image.
     private const long DataBytesMin = 4 << 10;
 
     private const uint CloseOnExec = 1;

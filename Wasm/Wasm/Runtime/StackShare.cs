@@ -6,10 +6,12 @@ namespace Wetware.Wasm.Runtime;
 /// <param name="evict">Stops the store. Called on the thread of another guest.</param>
 internal sealed class StackShare(GuestStacks stacks, int stackBytes, Action evict)
 {
-    /// <summary>Bytes of stack that a guest has without a share. Most programs use less while they wait.</summary>
+    /// <summary>
+    /// The bytes of stack that each guest may use without charging the shared budget. Most programs use less while they wait.
+    /// </summary>
     public const int FreeBytes = 8 << 10;
 
-    /// <summary>Bytes by which a share changes, so that few calls take the lock.</summary>
+    /// <summary>A share grows and shrinks in steps of this many bytes, so that few guest calls need the budget's lock.</summary>
     public const int StepBytes = 4 << 10;
 
     // The budget of all guests together, as a number of full stacks. By default, that is 130,000 of the smallest frames.

@@ -8,7 +8,7 @@ namespace Wetware.Wasm.Runtime;
 /// </summary>
 internal static class Trap
 {
-    /// <summary>For <c>unreachable</c>. The block in emitted code ends with a throw.</summary>
+    /// <summary>Returns the trap for the <c>unreachable</c> instruction. The emitted code throws it.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static Exception Unreachable(InstanceContext context, int function, int offset) =>
         Make(TrapKind.Unreachable, context, function, offset);

@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// Conversions of floats to integers, with traps or with saturation. The limits are the nearest floats outside the range.
+/// Conversions of floats to integers, with traps or with saturation. The Below and Above constants are exclusive bounds of the floats that
+/// can be converted to each integer type.
 /// </summary>
 internal static class Truncation
 {

@@ -22,7 +22,8 @@ internal sealed class Deadline(TimeSpan allowed, CancellationToken cancellationT
         }
     }
 
-    /// <param name="offset">How far the compiler has come.</param>
+    /// <summary>Throws if the compilation was cancelled or has exceeded its time limit.</summary>
+    /// <param name="offset">The current offset in the module, for the error message.</param>
     public void Check(int offset)
     {
         _checked = offset;

@@ -362,7 +362,7 @@ internal sealed class InstructionValidator(ModuleDefinition module, TypeStack st
 
     private void Shuffle(in Instruction instruction)
     {
-        // One of the three upper bits is set for a lane above 31.
+        // Each byte is a lane index, which must be below 32. A larger index has one of its three upper bits set.
         if (((instruction.Bits | instruction.HighBits) & 0xe0e0e0e0e0e0e0e0) != 0)
         {
             throw stack.Invalid("invalid lane index");

@@ -212,7 +212,10 @@ internal static class ModuleValidator
         }
     }
 
-    /// <summary>Arithmetic never changes a type, so all steps must have the same one.</summary>
+    /// <summary>
+    /// The type of a constant expression with several instructions; <c>Unknown</c> if it is invalid. All instructions must have the same
+    /// type, because constant arithmetic never converts.
+    /// </summary>
     private static ValType TypeOf(ModuleDefinition module, List<ConstantExpression> steps, int globals)
     {
         var (types, depth) = (steps.Select(step => TypeOf(module, step, globals)).Distinct().ToArray(), 0);

@@ -5,7 +5,7 @@ namespace Wetware.Wasm.Wasi;
 /// <summary>Arguments, environment, clocks, randomness, exit.</summary>
 internal sealed class EnvironmentFunctions(WasiOptions options, Clocks clocks)
 {
-    // The size of a part of a large request for random bytes.
+    // The maximum number of random bytes that are generated at a time. A larger request is filled in parts.
     private const int RandomBytesMax = 64 << 10;
 
     private readonly byte[][] _arguments = [.. options.Arguments.Select(Terminated)];

@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>The used error numbers of WASI preview 1.</summary>
+/// <summary>The error numbers of WASI preview 1 that this implementation uses.</summary>
 internal enum Errno
 {
     Success = 0,

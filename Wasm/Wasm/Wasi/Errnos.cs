@@ -6,7 +6,7 @@ internal static class Errnos
     /// <summary>The upper half of an HRESULT whose lower half is an error number of Windows.</summary>
     private const int WindowsFacility = 0x8007;
 
-    /// <summary>Null for an exception that is not about files.</summary>
+    /// <summary>The WASI error number for an exception; null if the exception is not a file system error.</summary>
     public static Errno? Of(Exception fault) =>
         fault switch
         {

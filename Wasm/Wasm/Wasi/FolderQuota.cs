@@ -11,7 +11,7 @@ namespace Wetware.Wasm.Wasi;
 /// <param name="changed">Called with the new state when the folder becomes full or stops being full.</param>
 internal sealed class FolderQuota(string root, long bytesMax, Action<bool> changed)
 {
-    /// <summary>What each file, folder and link costs beside its length: a block of the disk.</summary>
+    /// <summary>The bytes that are charged for each file, folder and link in addition to its length: one disk block.</summary>
     private const long EntryBytes = 4096;
 
     /// <summary>
@@ -21,7 +21,7 @@ internal sealed class FolderQuota(string root, long bytesMax, Action<bool> chang
 
     private const int NoSpace = 28;
 
-    /// <summary>Invariant: never less than the bytes that the folder really uses.</summary>
+    /// <summary>The bytes that are charged so far. Invariant: never less than the bytes that the folder really uses.</summary>
     private long _used = long.MaxValue;
     private bool _isExact;
     private bool _isFull;
@@ -61,7 +61,10 @@ internal sealed class FolderQuota(string root, long bytesMax, Action<bool> chang
         Charge(EntryBytes);
     }
 
-    /// <summary>Called before a rename within the folder, which can replace a file.</summary>
+    /// <summary>
+    /// Called before a rename within the folder. Checks that no path becomes too long, and notes that the rename may free space by
+    /// replacing a file.
+    /// </summary>
     public void Move(ResolvedPath from, ResolvedPath to)
     {
         var below =

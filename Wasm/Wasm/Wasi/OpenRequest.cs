@@ -4,7 +4,7 @@ namespace Wetware.Wasm.Wasi;
 
 /// <summary>
 /// The arguments of path_open. Of the requested rights, only reading and writing are considered, because programs that were tested with
-/// other runtimes request too few of the others.
+/// other runtimes request fewer of the other rights than they need.
 /// </summary>
 internal readonly struct OpenRequest(int how, Rights rights, int flags)
 {
@@ -31,7 +31,7 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
             _ when Has(MustBeFolder) => Errno.NotDir,
             _ when Has(Truncate) && !place.Folder.Rights.HasFlag(Rights.PathResize) => Errno.NotCapable,
             _ when Writes && !place.Folder.Writable => Errno.NotCapable,
-            // A named pipe would make the guest wait where it cannot be stopped.
+            // Refuse special files: opening a named pipe would block the guest in a call that cannot be interrupted.
             FileType.Unknown => Errno.NotSup,
             _ => null,
         };

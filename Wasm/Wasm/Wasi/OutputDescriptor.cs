@@ -8,7 +8,7 @@ namespace Wetware.Wasm.Wasi;
 /// </summary>
 internal sealed class OutputDescriptor(Stream stream, bool blocks) : Descriptor
 {
-    // The size of a part of a large write. It limits the host's memory.
+    // The maximum number of bytes that are written at a time. Larger writes are split, which bounds the host's memory use.
     private const int PieceBytes = 64 << 10;
 
     public override FileType Type => FileType.CharacterDevice;

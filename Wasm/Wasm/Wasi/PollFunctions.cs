@@ -120,7 +120,7 @@ internal sealed class PollFunctions(DescriptorTable descriptors, Clocks clocks)
             return;
         }
 
-        // The base library's timers use milliseconds, with this maximum. Waking too early only causes another check.
+        // Wait at most a day, because .NET timers have a maximum duration. Waking too early only causes another check.
         var bounded = longest > TimeSpan.FromDays(1) ? TimeSpan.FromDays(1) : longest;
         using var timer = Guard.Unowned.CreateTimer(clocks.Time, () => changed.Release());
         timer.Change(RoundUp(bounded), Timeout.InfiniteTimeSpan);

@@ -19,7 +19,7 @@ internal sealed record ResolvedPath(DirectoryDescriptor Folder, string[] Inside,
     /// </summary>
     public bool IsStart => Inside.Length == Folder.Inside.Length;
 
-    /// <summary>Success if a file or link can be created there.</summary>
+    /// <summary><c>Success</c> if a file or link can be created at this path; otherwise the error that prevents it.</summary>
     public Errno Vacancy =>
         Status is not null ? Errno.Exist
         : NeedsFolder ? Errno.NoEnt

@@ -7,7 +7,7 @@ namespace Wetware.Wasm.Wasi;
 /// <summary>fd_read, fd_write and similar functions, fd_seek and fd_readdir.</summary>
 internal sealed class TransferFunctions(DescriptorTable descriptors)
 {
-    // As in POSIX, a call with more buffers is rejected.
+    // The maximum number of buffers in one call. As with IOV_MAX in POSIX, a call with more is rejected.
     private const int VectorsMax = 1024;
     private const int EntryBytes = 24;
 

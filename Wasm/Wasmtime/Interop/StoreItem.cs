@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Wasmtime.Interop;
 
-/// <summary>Room for a function, memory, instance or value. The largest takes 24 bytes, and only the library interprets them.</summary>
+/// <summary>An opaque buffer for a native Wasmtime function, memory, instance or value. The largest of these takes 24 bytes.</summary>
 [StructLayout(LayoutKind.Sequential, Size = 32)]
 internal readonly struct StoreItem
 {

@@ -131,7 +131,8 @@ internal static class SimdFloat
         Vector128.ConditionalSelect(Vector128.LessThan(a.AsDouble(), b.AsDouble()).AsByte(), b, a);
 
     /// <summary>
-    /// The minimum. For equal operands, the signs are combined. If one is a NaN, the result is their sum, which is a quiet NaN.
+    /// The minimum. Equal operands are combined bitwise, so that -0 counts as less than +0. If either operand is a NaN, the result is their
+    /// sum, which is a quiet NaN.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector128<float> Smaller(Vector128<float> a, Vector128<float> b)
@@ -145,7 +146,8 @@ internal static class SimdFloat
     }
 
     /// <summary>
-    /// The maximum. For equal operands, the signs are combined. If one is a NaN, the result is their sum, which is a quiet NaN.
+    /// The maximum. Equal operands are combined bitwise, so that +0 counts as greater than -0. If either operand is a NaN, the result is
+    /// their sum, which is a quiet NaN.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector128<float> Larger(Vector128<float> a, Vector128<float> b)
@@ -159,7 +161,8 @@ internal static class SimdFloat
     }
 
     /// <summary>
-    /// The minimum. For equal operands, the signs are combined. If one is a NaN, the result is their sum, which is a quiet NaN.
+    /// The minimum. Equal operands are combined bitwise, so that -0 counts as less than +0. If either operand is a NaN, the result is their
+    /// sum, which is a quiet NaN.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector128<double> Smaller(Vector128<double> a, Vector128<double> b)
@@ -173,7 +176,8 @@ internal static class SimdFloat
     }
 
     /// <summary>
-    /// The maximum. For equal operands, the signs are combined. If one is a NaN, the result is their sum, which is a quiet NaN.
+    /// The maximum. Equal operands are combined bitwise, so that +0 counts as greater than -0. If either operand is a NaN, the result is
+    /// their sum, which is a quiet NaN.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector128<double> Larger(Vector128<double> a, Vector128<double> b)
