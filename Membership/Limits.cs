@@ -92,15 +92,15 @@ public static class Limits
     /// </summary>
     public const int ChangesMax = 16 * 1024;
 
-    /// <summary>The longest peer discovery datagram, in bytes, as Wetware defines it. Longer ones are dropped.</summary>
+    /// <summary>The longest peer discovery datagram, in bytes, as in the Go implementation of Wetware. Longer ones are dropped.</summary>
     public const int BootDatagramBytesMax = 2 * 1024;
 
     /// <summary>The most namespaces that one node advertises. A handful is usual, so more is an error.</summary>
     public const int NamespacesMax = 256;
 
     /// <summary>
-    /// The longest record in a peer exchange, in which two nodes swap samples of the peers that they know, in bytes, as Wetware defines it.
-    /// Longer ones are left out of samples.
+    /// The maximum size in bytes of a record in a peer exchange, in which two nodes swap samples of the peers that they know. The value is
+    /// that of the Go implementation of Wetware. Longer records are left out of samples.
     /// </summary>
     public const int PexRecordBytesMax = 2 * 1024;
 
@@ -143,6 +143,8 @@ public static class Limits
     /// <summary>The lowest score. So a peer that behaves correctly again is accepted after a few half-lives.</summary>
     public const double StandingMin = -300;
 
-    /// <summary>The time in milliseconds after which half of a negative score is forgiven. A short fault soon counts less.</summary>
+    /// <summary>
+    /// The time in milliseconds after which half of a negative score is forgiven. So a peer soon recovers from a brief fault.
+    /// </summary>
     public const int StandingHalfLifeMs = 15_000;
 }

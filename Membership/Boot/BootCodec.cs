@@ -9,7 +9,8 @@ using Wetware.Membership.Boot.Generated;
 namespace Wetware.Membership.Boot;
 
 /// <summary>
-/// Converts boot packets, with which nodes discover each other, to signed ("sealed") datagrams and back, in Wetware's exact format.
+/// Converts boot packets, with which nodes discover each other, to signed ("sealed") datagrams and back, in exactly the format of the Go
+/// implementation of Wetware.
 /// </summary>
 public sealed class BootCodec : IDisposable
 {

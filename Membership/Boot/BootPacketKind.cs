@@ -3,7 +3,7 @@ namespace Wetware.Membership.Boot;
 /// <summary>The kinds of boot packet (a peer discovery datagram), by their number in the schema's union.</summary>
 public enum BootPacketKind
 {
-    /// <summary>Asks the node that receives it.</summary>
+    /// <summary>Asks the one node that receives the packet for its addresses.</summary>
     Request = 0,
 
     /// <summary>Asks the members of a multicast group whose peer ids are close enough to the sender's, by XOR distance.</summary>

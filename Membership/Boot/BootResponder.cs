@@ -12,7 +12,7 @@ namespace Wetware.Membership.Boot;
 /// </summary>
 public sealed class BootResponder : IDisposable
 {
-    /// <summary>The default TTL of an advertisement in milliseconds: two minutes, as in Wetware.</summary>
+    /// <summary>The default TTL of an advertisement in milliseconds: two minutes, as in the Go implementation of Wetware.</summary>
     public const ulong AdvertiseMsDefault = 120_000;
 
     private const long AnswersPerSecond = 32;

@@ -12,7 +12,7 @@ public abstract class BootSearch
     /// <summary>Whether a crawl has asked each of its addresses once.</summary>
     public bool HasAskedAll { get; protected set; }
 
-    /// <summary>Whether a peer was found.</summary>
+    /// <summary>Whether the search has ended, because a peer was found.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Creates the search for a target; null for a static target, which needs no search.</summary>

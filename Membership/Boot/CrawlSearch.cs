@@ -10,7 +10,7 @@ namespace Wetware.Membership.Boot;
 /// </summary>
 internal sealed class CrawlSearch : BootSearch
 {
-    /// <summary>Requests per second, and the size of a burst.</summary>
+    /// <summary>The maximum number of requests per second. <c>Burst</c> is the number that can be sent at once.</summary>
     private const long Rate = 256;
     private const long Burst = 16;
     private const long LoopbackRate = 4_096;

@@ -53,8 +53,8 @@ public sealed class FoundingRule
         }
         else if (packet.Peer < _self && packet.Distance < SurveyRule.OtherClusters)
         {
-            // The sender has a lower id, so it should found the cluster and then answer. Wait for it; if it stops, the decision falls due
-            // again.
+            // The sender has a lower id, so it should found the cluster and then answer. Wait for it; if it goes silent for a whole window,
+            // this node founds the cluster itself.
             _decideAt = Math.Clamp(now + _windowMs, _decideAt, _decideAtMax);
         }
     }

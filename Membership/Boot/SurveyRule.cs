@@ -4,10 +4,10 @@ using Wetware.Core;
 namespace Wetware.Membership.Boot;
 
 /// <summary>
-/// Decides whether a peer answers a survey (a multicast search for peers), by Wetware's rule. Interpret the last four bytes of both peer
-/// ids as little-endian numbers and combine them by exclusive or. A peer answers a survey of distance d if the result is below 2^d. At
-/// distance 0, only ids with the same last four bytes answer; at 31, every second peer; from 32 on, every peer. Each increase of the
-/// distance by one doubles the number of answers.
+/// Decides whether a peer answers a survey (a multicast search for peers), by the rule of the Go implementation of Wetware. Interpret the
+/// last four bytes of both peer ids as little-endian numbers and combine them by exclusive or. A peer answers a survey of distance d if the
+/// result is below 2^d. At distance 0, only ids with the same last four bytes answer; at 31, every second peer; from 32 on, every peer.
+/// Each increase of the distance by one doubles the number of answers.
 /// </summary>
 public static class SurveyRule
 {

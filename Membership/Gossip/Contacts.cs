@@ -30,7 +30,7 @@ internal sealed class Contacts
     /// <summary>Whether there was evidence of a member after a given time.</summary>
     internal bool HeardAfter(ulong tail, ulong moment) => _heardAt.TryGetValue(tail, out var at) && at > moment;
 
-    /// <summary>The time since the last evidence in milliseconds; the largest number if there was none.</summary>
+    /// <summary>The time since the last evidence in milliseconds; <c>ulong.MaxValue</c> if there was none.</summary>
     internal ulong Age(ulong tail, ulong now) => _heardAt.TryGetValue(tail, out var at) ? now - Math.Min(at, now) : ulong.MaxValue;
 
     /// <summary>Whether a member other than <paramref name="tail"/> sent a frame after a given time.</summary>

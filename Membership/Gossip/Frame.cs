@@ -17,7 +17,10 @@ public sealed class Frame
     /// <summary>The number of the probe that this frame answers.</summary>
     public uint Ack { get; set; }
 
-    /// <summary>The fingerprint of the sender's view, and its number of members. Zero members means that both are absent.</summary>
+    /// <summary>
+    /// The hash of the sender's view. <c>ViewCount</c> is the number of members in that view; if it is zero, the frame carries neither
+    /// value.
+    /// </summary>
     public uint Fingerprint { get; set; }
 
     /// <inheritdoc cref="Fingerprint"/>

@@ -204,7 +204,7 @@ internal sealed class FrameGate : IDisposable
             return true;
         }
 
-        // Every dropped frame is counted once, whatever the reason.
+        // Count the dropped frame as from an unknown sender, unless the check above has already counted it.
         Counters.Strangers += Counters.Strangers + Counters.Forged == counted ? 1 : 0;
         return false;
     }
@@ -266,7 +266,9 @@ internal sealed class FrameGate : IDisposable
         }
     }
 
-    /// <summary>The part of an accepted frame that is processed: all of it, or only its probes.</summary>
+    /// <summary>
+    /// Returns the part of an accepted frame to process: only its probe and ack if the sender's score is very low, and otherwise all of it.
+    /// </summary>
     private Frame Heard(Frame frame)
     {
         if (_node.PeerScores.IsIgnored(frame.From))

@@ -36,16 +36,16 @@ public sealed class GossipCounters
     /// <summary>Members that this node declared dead.</summary>
     public long Declared { get; set; }
 
-    /// <summary>How often this node was declared dead and refuted it.</summary>
+    /// <summary>How many times this node was declared dead and refuted it.</summary>
     public long Refuted { get; set; }
 
-    /// <summary>How often this node detected that its process had been paused.</summary>
+    /// <summary>How many times this node detected that its process had been paused.</summary>
     public long Paused { get; set; }
 
     /// <summary>The total time in milliseconds by which this node ran late. If it grows, the host is overloaded.</summary>
     public long LateMs { get; set; }
 
-    /// <summary>How often another process with the same key was detected.</summary>
+    /// <summary>How many times another process with the same key was detected.</summary>
     public long Conflicts { get; set; }
 
     /// <summary>Messages of topics that were dropped because the application was too slow.</summary>

@@ -319,7 +319,8 @@ public sealed class GossipNode
             _state.Detector.Paused(now);
         }
 
-        // On a healthy host, ticks are late by less than a tick.
+        // On a healthy host, a tick is late by less than one tick interval. Only a longer delay counts as time in which this node did not
+        // run.
         var punctual = (ulong)((2 + _skipped) * _state.Options.TickMs);
         if (passed > punctual)
         {

@@ -95,7 +95,7 @@ internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue o
         }
 
         frame.PageNext = end == view.Count ? uint.MaxValue : (uint)end + 1;
-        // Each page must start after the previous one. Otherwise, a new node could request pages forever.
+        // The next page must start after this one. Otherwise, a joining node could request pages forever.
         Invariant.Check(frame.PageNext == uint.MaxValue || frame.PageNext > at);
     }
 

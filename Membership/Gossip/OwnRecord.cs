@@ -10,8 +10,8 @@ namespace Wetware.Membership.Gossip;
 internal sealed class OwnRecord
 {
     /// <summary>
-    /// How often this node replaces a record that another process signed with the same key, by publishing a higher number. If that happens
-    /// more often, the other process is not an earlier run: it is running now.
+    /// The maximum number of times that this node overrides a record which another process signed with the same key, by publishing a higher
+    /// sequence number. If such records keep coming, they are not left over from an earlier run: the other process is still running.
     /// </summary>
     private const int JumpsMax = 3;
 

@@ -9,7 +9,9 @@ namespace Wetware.Membership.Gossip;
 /// </summary>
 internal sealed class Reconciler(GossipOptions options, MemberView view, Tombstones tombstones, SendQueue outbox)
 {
-    /// <summary>A part with at most this many members is listed instead of divided.</summary>
+    /// <summary>
+    /// A part of the view with at most this many members is sent as a list of its members, instead of being divided further.
+    /// </summary>
     private const int ListMax = 16;
 
     private readonly uint[] _prints = new uint[SyncRange.FanOut];
@@ -71,7 +73,9 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
         AnswerList(from, range, verify);
     }
 
-    /// <summary>This node's description of a part: its sixteen sub-parts, or its members if they are few.</summary>
+    /// <summary>
+    /// Describes a part of this node's view: by the fingerprints of its sixteen sub-parts, or by a list of its members if they are few.
+    /// </summary>
     private SyncRange Describe(int depth, ulong prefix)
     {
         var part = new SyncRange(depth, prefix, [], []);

@@ -67,7 +67,7 @@ internal sealed class TableFeed
 
         while (_table.TryExpire(now, out var expired))
         {
-            // The record of a member can only expire if this process was paused. The member is still in the view.
+            // The record of a member that is still in the view can expire only if this process was paused. Put it back into the table.
             if (_node.TryGet(expired.Peer.Tail, out var member))
             {
                 _table.Upsert(member!.Record, now);

@@ -92,7 +92,7 @@ internal sealed class Tombstones(int countMax, ulong keepMs)
     private void RemoveOldest()
     {
         var (tail, at) = _order.Dequeue();
-        // The member may have returned and died again. Then this entry is not its latest.
+        // Compare the times, because the member may have returned and died again. Its newer tombstone must then stay.
         if (_graves.TryGetValue(tail, out var grave) && grave.At == at)
         {
             Remove(tail);

@@ -13,9 +13,7 @@ public static class AnswerChanges
     public static IEnumerable<AnswerChange> Between(RoutingSnapshot older, RoutingSnapshot newer, Query query) =>
         query.Limit >= older.Count && query.Limit >= newer.Count ? OfAll(older, newer, query) : OfFirst(older, newer, query);
 
-    /// <summary>
-    /// If the query's limit does not cut off any result, each record is in the results or not, independent of the others.
-    /// </summary>
+    /// <summary>Finds the changes for a query whose limit cuts off no result. Each changed record can then be checked on its own.</summary>
     private static IEnumerable<AnswerChange> OfAll(RoutingSnapshot older, RoutingSnapshot newer, Query query)
     {
         for (var slot = Next(older, newer, 0); slot >= 0; slot = Next(older, newer, slot + 1))
@@ -31,7 +29,8 @@ public static class AnswerChanges
                 continue;
             }
 
-            // The slot now belongs to another peer. A peer that left and returned has a new slot, and is reported with that one.
+            // The storage slot now belongs to another peer, or to none. The old peer may have left and returned in a different slot, so
+            // look it up by its id.
             if (before.Profile is not null)
             {
                 newer.TryGet(before.Peer, out var moved);
@@ -48,7 +47,10 @@ public static class AnswerChanges
         }
     }
 
-    /// <summary>With a limit, a new record can displace another, and a removed record can make room for another.</summary>
+    /// <summary>
+    /// Finds the changes for a query whose limit cuts off results. It compares the whole results, because a new record can displace an
+    /// unchanged one, and a removed record can make room for one.
+    /// </summary>
     private static IEnumerable<AnswerChange> OfFirst(RoutingSnapshot older, RoutingSnapshot newer, Query query)
     {
         if (older.IsSameAs(newer))

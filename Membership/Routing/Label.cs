@@ -24,7 +24,7 @@ public sealed class Label
     /// <summary>The first eight bytes, most significant first, padded with zeros.</summary>
     internal ulong Head { get; }
 
-    /// <summary>The next eight bytes, in the same format.</summary>
+    /// <summary>Bytes 8 to 15 of the text, most significant first, padded with zeros.</summary>
     internal ulong Neck { get; }
 
     /// <summary>Orders by bytes; null comes first.</summary>

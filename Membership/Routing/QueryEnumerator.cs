@@ -11,7 +11,10 @@ namespace Wetware.Membership.Routing;
 /// </summary>
 public struct QueryEnumerator
 {
-    /// <summary>The maximum depth. A tree of 2^21 rows and labels whose nodes are a quarter full has a depth of eight.</summary>
+    /// <summary>
+    /// The maximum depth of an index tree, with a wide margin. The tree for 2^21 records and their labels has a depth of eight, even if its
+    /// nodes are only a quarter full.
+    /// </summary>
     private const int DepthMax = 16;
 
     private readonly SlotStore _records;

@@ -61,7 +61,10 @@ internal sealed class BroadcastTree(
         }
     }
 
-    /// <summary>Called when a known record arrived again: two eager links lead here, so one becomes lazy.</summary>
+    /// <summary>
+    /// Called when a known record has arrived again. Two neighbours then send whole records to this node, so the link to the second sender
+    /// becomes lazy.
+    /// </summary>
     internal void Duplicate(ulong from)
     {
         if (rings.Neighbours.Contains(from))

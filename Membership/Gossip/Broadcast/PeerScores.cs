@@ -11,7 +11,9 @@ namespace Wetware.Membership.Gossip.Broadcast;
 /// </summary>
 internal sealed class PeerScores
 {
-    /// <summary>A score this close to zero is removed.</summary>
+    /// <summary>
+    /// A peer whose score has recovered to above this value is no longer tracked once it is idle. Its score then counts as zero.
+    /// </summary>
     private const double Forgotten = -0.5;
 
     private readonly Dictionary<ulong, Score> _peers = [];

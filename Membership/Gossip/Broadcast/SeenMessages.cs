@@ -34,7 +34,10 @@ internal sealed class SeenMessages
         Invariant.Check(_messages.Count == _order.Count && _messages.Count <= Limits.SeenMessagesMax && _bytes <= Limits.SeenBytesMax);
     }
 
-    /// <summary>Forgets a publisher that has left. When it restarts, it numbers its messages from the current time.</summary>
+    /// <summary>
+    /// Forgets the highest message number of a publisher that has left. That is safe, because a restarted publisher numbers its messages
+    /// from the current time.
+    /// </summary>
     internal void ForgetOrigin(ulong origin) => _forgotten.Remove(origin);
 
     private void Forget(in MessageId id)

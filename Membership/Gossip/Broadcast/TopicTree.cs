@@ -10,7 +10,7 @@ namespace Wetware.Membership.Gossip.Broadcast;
 internal sealed class TopicTree(GossipOptions options, Rings rings, Links links, SendQueue outbox, GossipCounters counters)
 {
     /// <summary>
-    /// How often an announced message is requested before the node gives up. Delivery is at most once, not at least once.
+    /// How many times an announced message is requested before the node gives up. Delivery is at most once, not at least once.
     /// </summary>
     private const int TriesMax = 6;
 

@@ -11,8 +11,8 @@ namespace Wetware.Membership.Gossip.Pex;
 internal sealed class PeerSampler
 {
     /// <summary>
-    /// The shortest usual interval, divided by this, is the least time between two exchanges that one peer starts. A request that arrives
-    /// sooner is treated as a retransmission.
+    /// How many times faster than normal a peer may start exchanges. With the default options, exchanges are at least 10 s apart, so a
+    /// request within 2.5 s of the peer's last one is treated as a retransmission.
     /// </summary>
     private const int HasteMax = 4;
 

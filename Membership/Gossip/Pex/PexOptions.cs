@@ -39,7 +39,7 @@ public sealed record PexOptions
     /// <summary>The interval at which a node that knows no other member contacts some of the peers that it remembers.</summary>
     public int AloneMs { get; init; } = 1_000;
 
-    /// <summary>How many peers such a node contacts in each interval.</summary>
+    /// <summary>How many remembered peers a node that knows no other member contacts in each <c>AloneMs</c> interval.</summary>
     public int AloneCalls { get; init; } = 4;
 
     /// <summary>The most records in one exchange: half a sample.</summary>

@@ -6,9 +6,9 @@ namespace Wetware.Membership.Gossip.Pex;
 /// <summary>
 /// A small random sample of all peers, and the rules by which two samples are mixed. It is the view of a peer-sampling service (Jelasity,
 /// Voulgaris, Guerraoui, Kermarrec and van Steen, "Gossip-based peer sampling", 2007) of the swapping kind: the records that were sent are
-/// removed first, so records move and do not multiply. As in Wetware, the few oldest records are protected. They belong to peers that have
-/// been silent for long. If a network is split for a long time, only they refer to the other side. Invariant: at most <see
-/// cref="PexOptions.View"/> records, at most one per peer, none of this node.
+/// removed first, so records move and do not multiply. As in the Go implementation of Wetware, the few oldest records are protected. They
+/// belong to peers that have been silent for long. If a network is split for a long time, only they refer to the other side. Invariant: at
+/// most <see cref="PexOptions.View"/> records, at most one per peer, none of this node.
 /// </summary>
 internal sealed class PexView(PexOptions options, ulong self)
 {
@@ -32,7 +32,10 @@ internal sealed class PexView(PexOptions options, ulong self)
     /// </summary>
     internal bool TryAdd(in PexEntry entry) => (_entries.Count < options.View || Contains(entry.Record.Tail)) && Take(in entry);
 
-    /// <summary>Replaces a peer's record by a newer one, if the sample contains the peer. Its age is then at most one.</summary>
+    /// <summary>
+    /// Replaces a peer's record by a newer one, if the sample contains the peer. The entry's age, counted in exchanges, is reduced to at
+    /// most one.
+    /// </summary>
     internal void Update(SignedRecord record)
     {
         var at = IndexOf(record.Tail);
@@ -136,7 +139,8 @@ internal sealed class PexView(PexOptions options, ulong self)
     }
 
     /// <summary>
-    /// Reduces the sample to its size. Rarely the oldest record is removed, otherwise a random one that is not protected.
+    /// Removes records until the sample is within its size limit. With the small probability <c>Decay</c>, it removes the oldest record,
+    /// and otherwise a random unprotected one.
     /// </summary>
     private void Crowd(ref Prng prng)
     {
@@ -196,7 +200,10 @@ internal sealed class PexView(PexOptions options, ulong self)
         return false;
     }
 
-    /// <summary>The youngest first. Records of the same age are in random order, because any other order would prefer some peers.</summary>
+    /// <summary>
+    /// The records sorted by age, the youngest first. Records of the same age are in random order, because any other order would prefer
+    /// some peers.
+    /// </summary>
     private List<PexEntry> ByAge(ref Prng prng)
     {
         var entries = new List<PexEntry>(_entries);

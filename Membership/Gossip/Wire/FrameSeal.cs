@@ -37,7 +37,7 @@ internal sealed class FrameSeal : IDisposable
     private ulong _settlesAt;
     private ulong _sent;
 
-    /// <param name="key">This peer's identity; stays the caller's.</param>
+    /// <param name="key">This peer's identity; the caller still owns it.</param>
     /// <param name="ns">The cluster's name, which secrets depend on.</param>
     /// <param name="server">The random id of this run of the peer's process.</param>
     internal FrameSeal(PeerKey key, string ns, ServerId server)

@@ -59,7 +59,7 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
         var payload = new ArrayBufferWriter<byte>(256);
         _builder.WritePackedTo(payload);
         var envelope = Envelope.Seal(key, _domain, PayloadType, payload.WrittenSpan);
-        // The same limit that TryOpen applies.
+        // Receivers reject a larger heartbeat in TryOpen, so this node must never produce one.
         Invariant.Check(envelope.Length <= Limits.HeartbeatBytesMax);
         return new SignedRecord(record, envelope, leave)
         {

@@ -24,7 +24,7 @@ internal static class PexCodec
 
     private static ReadOnlySpan<byte> Magic => "ww-pex\r\n"u8;
 
-    /// <summary>The file of a sample. The buffer is only used during the call.</summary>
+    /// <summary>Encodes a sample as the content of the file. <c>output</c> is only a scratch buffer for the call.</summary>
     internal static byte[] Write(PexView view, ArrayBufferWriter<byte> output)
     {
         using var builder = new MessageBuilder();

@@ -22,7 +22,7 @@ internal sealed class SecurityAssociation(byte[] theirs, byte[] secret) : IDispo
     internal bool IsMutual { get; set; }
 
     /// <summary>Encrypts a frame behind its header.</summary>
-    /// <param name="number">Never used before with this secret by this peer.</param>
+    /// <param name="number">The frame's number, a part of the nonce. This peer must never repeat it with the same secret.</param>
     /// <param name="isUpper">
     /// Whether the sender has the higher id of the two peers, by the last 64 bits. It is part of the nonce, so the two directions never use
     /// the same nonce.
