@@ -41,7 +41,7 @@ internal sealed class CrawlBook(CrawlStore store)
     public IReadOnlyDictionary<string, PageHandler> Handlers { get; init; } = new Dictionary<string, PageHandler>(StringComparer.Ordinal);
 
     /// <summary>
-    /// The new credentials and request rate with which this node resumes a crawl; null if all crawls keep their stored ones.
+    /// The new credentials and request rate with which this node resumes a crawl; null if all crawls keep their stored settings.
     /// </summary>
     public CrawlRenewal? Renewal { get; init; }
 
@@ -53,7 +53,7 @@ internal sealed class CrawlBook(CrawlStore store)
 
     public CrawlLayouts Layouts { get; } = new(store.Time);
 
-    /// <summary>What the workers of this node share.</summary>
+    /// <summary>The limits on memory, temporary files and visits that all crawl workers of this node share.</summary>
     public Crawler.Fetch.CrawlBudget Budget => LazyInitializer.EnsureInitialized(ref _budget, static () => new());
 
     /// <summary>
@@ -222,7 +222,7 @@ internal sealed class CrawlBook(CrawlStore store)
 
         var (entries, _) = await ResultsAsync(status.Id, 0).ConfigureAwait(false);
         var items = entries.Select(static entry => PageItemCodec.TryDecode(entry.Payload, out var item) ? item : null).OfType<PageItem>();
-        // A robots.txt that was read for its sitemaps does not make a dead site a success.
+        // A crawl without any page has failed. A robots.txt that was fetched only for its sitemaps does not count as a page.
         var kinds = items.ToLookup(static item =>
             item.Outcome == PageOutcome.Page && item.Url.EndsWith("/robots.txt", StringComparison.Ordinal)
         );
@@ -233,8 +233,11 @@ internal sealed class CrawlBook(CrawlStore store)
         await EndAsync(status.Id, reason.Length > 0 ? CrawlState.Failed : CrawlState.Done, reason, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Fails a crawl whose damaged frontier was emptied. It would miss pages, and fetch others again.</summary>
-    /// <returns>Whether the frontier is whole.</returns>
+    /// <summary>
+    /// Fails a crawl if messages of its frontier (its queue of waiting URLs) were dropped after damage. If the crawl went on, it would miss
+    /// some pages and fetch others again.
+    /// </summary>
+    /// <returns>Whether the frontier is intact.</returns>
     public async Task<bool> CheckFrontierAsync(CrawlStatus status, CancellationToken cancellationToken)
     {
         var frontier = await store.FindAllAsync(CrawlNames.Urls(status.Id), status.Partitions, isLinear: true).ConfigureAwait(false);
@@ -245,7 +248,7 @@ internal sealed class CrawlBook(CrawlStore store)
         return isWhole;
     }
 
-    /// <summary>Ends a crawl unless it has ended, and removes all but its status and results.</summary>
+    /// <summary>Ends a crawl, unless it has already ended, and deletes all its data except its status and results.</summary>
     public async Task EndAsync(ulong id, CrawlState state, string reason, CancellationToken cancellationToken)
     {
         var ended = await ChangeAsync(
@@ -260,7 +263,7 @@ internal sealed class CrawlBook(CrawlStore store)
             await store.PurgeAsync(urls.Id, ulong.MaxValue, cancellationToken).ConfigureAwait(false);
         }
 
-        // Without its URLs, the counts of a crawl are final. Links that arrive from other partitions now are not fetched.
+        // The waiting URLs have been purged, so the counts are final. Links that still arrive from other partitions are not fetched.
         if (await CountAsync(ended, Limits.HostsKeptMax, isLinear: true).ConfigureAwait(false) is { } counted)
         {
             await ChangeAsync(id, _ => counted with { Waiting = 0, Leased = 0 }, cancellationToken).ConfigureAwait(false);
@@ -286,7 +289,9 @@ internal sealed class CrawlBook(CrawlStore store)
         await store.TransactAsync([CrawlStore.Delete(CrawlNames.Status(id))], cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns a page of results or of the archive from an offset on, and the start of the next one.</summary>
+    /// <summary>
+    /// Returns one batch of results or archive messages, starting at the offset <c>from</c>, and the offset at which the next batch starts.
+    /// </summary>
     public async Task<(IReadOnlyList<ScannedMessage> Entries, ulong Next)> ResultsAsync(ulong id, ulong from, bool isArchive = false)
     {
         var name = isArchive ? CrawlNames.Archive(id) : CrawlNames.Results(id);
@@ -303,7 +308,10 @@ internal sealed class CrawlBook(CrawlStore store)
         return (answer.Entries, answer.Next);
     }
 
-    /// <summary>Returns the message to which another one in the archive refers.</summary>
+    /// <summary>
+    /// Reads one part of an archived response. <c>reference</c> comes from another message of the archive, and encodes the part's partition
+    /// and offset.
+    /// </summary>
     public async Task<ReadOnlyMemory<byte>> PartAsync(ulong id, ulong reference)
     {
         var (partition, offset) = CrawlPartition.Resolve(reference);
@@ -346,7 +354,8 @@ internal sealed class CrawlBook(CrawlStore store)
     /// <summary>Adds the counts of a crawl's frontier; null if a partition is missing.</summary>
     private async Task<CrawlStatus?> CountAsync(CrawlStatus status, int hosts, bool isLinear = false)
     {
-        // The first partition is on this node, and is deleted first. So a crawl that is over needs no other group.
+        // The first partition has a replica on this node, and is deleted first. If it is gone, the crawl has been cleaned up, and no other
+        // Raft group need be asked.
         if (status.HasEnded && await store.FindAsync(CrawlNames.Urls(status.Id), isLinear).ConfigureAwait(false) is null)
         {
             return null;

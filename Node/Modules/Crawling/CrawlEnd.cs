@@ -26,7 +26,7 @@ internal static class CrawlEnd
             && first == await AcceptedAsync(store, crawl.Partitions, names).ConfigureAwait(false);
     }
 
-    /// <summary>The number of messages that some queues have ever accepted; null unless all are empty.</summary>
+    /// <summary>The total number of messages that the named queues have ever accepted; null if any of them is not empty.</summary>
     private static async Task<ulong?> AcceptedAsync(CrawlStore store, uint partitions, HashSet<string> names)
     {
         Invariant.Check(partitions > 0);

@@ -90,7 +90,7 @@ internal sealed class CrawlStore(IGroupRouter queues, Outboxes outboxes) : ICraw
             }
             : null;
 
-    /// <summary>The queues with a name in those partitions that have one.</summary>
+    /// <summary>Finds the queue with the given name in each partition. Partitions without that queue are left out.</summary>
     public async Task<QueueInfo[]> FindAllAsync(string name, uint partitions, bool isLinear) =>
         [
             .. (

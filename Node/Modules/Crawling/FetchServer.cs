@@ -35,7 +35,7 @@ internal sealed class FetchServer(Lazy<PoliteFetcher> fetcher, bool ownsFetcher,
                 );
             }
 
-            // The links of a small page can take as much memory as a large body.
+            // Take the permit for a large body even for a small page, because its extracted links can take as much memory.
             await memory.HoldAsync(isLarge: true).ConfigureAwait(false);
             Write(call.Results.InitResponse(), visit);
         }

@@ -42,8 +42,8 @@ internal sealed class FetchService(CrawlBook book, Network network) : IDisposabl
         );
 
     /// <summary>
-    /// The addresses that an operator has named in the grants of a session. The operator's right is that of the account; the session itself
-    /// can have fewer rights.
+    /// The addresses, including private ones, that a session's HTTP grants name explicitly. Empty unless the session's account is an
+    /// operator; the session itself may be restricted to fewer rights.
     /// </summary>
     private static string[] AddressesOf(SessionRights rights) =>
         rights.PartTexts.Count > 0

@@ -39,7 +39,7 @@ internal sealed class ItemSchema
         }
     }
 
-    /// <summary>Returns why an item does not fit; null if it does.</summary>
+    /// <summary>Returns why an item does not match the schema; null if it matches.</summary>
     public string? Reject(string item)
     {
         try

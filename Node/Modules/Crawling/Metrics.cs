@@ -33,7 +33,9 @@ internal static class Metrics
     private static UpDownCounter<long> Hosts { get; } =
         WetwareTelemetry.Meter.CreateUpDownCounter<long>("wetware.crawl.hosts", "{host}", "Hosts in the frontiers.");
 
-    /// <summary>Updates the gauges from a crawl's previous status to its new one. Null stands for a crawl that does not count.</summary>
+    /// <summary>
+    /// Updates the gauges from a crawl's previous status to its new one. Null stands for a crawl that is not included in the gauges.
+    /// </summary>
     public static void Move(CrawlStatus? before, CrawlStatus? after)
     {
         Waiting.Add((long)(after?.Waiting ?? 0) - (long)(before?.Waiting ?? 0));

@@ -26,7 +26,9 @@ internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, M
             new LazyService(ServiceNames.Http, session => _parts.Value.Fetches.NewServer(session.Rights)),
         ];
 
-    /// <summary>Runs the workers, from the first crawl of the cluster. At a stop, they finish their current pages.</summary>
+    /// <summary>
+    /// Runs the crawl workers, starting when the cluster gets its first crawl. When the node stops, they finish their current pages.
+    /// </summary>
     public override async Task RunAsync(WetwareSession session, CancellationToken stopping)
     {
         var first = new FirstCrawl(node.Replica);

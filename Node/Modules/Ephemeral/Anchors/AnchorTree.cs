@@ -215,7 +215,7 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
     private void Check()
     {
         Invariant.Check((Count > 0) == (_root.Children.Count > 0) && (_nameBytes.Total > 0) == (Count > 0));
-        // A register with a value always exists, so a missing register has no value.
+        // A register with a value is never removed. So a tree without registers holds no bytes of values.
         Invariant.Check(Count > 0 || _bytes.Total == 0);
     }
 }

@@ -14,7 +14,9 @@ internal sealed class AnchorsService(IHosts hosts, MemoryBudget budget) : ISessi
 
     public string Name => ServiceNames.Anchors;
 
-    /// <summary>True, because the anchor of a node holds a session with the other services.</summary>
+    /// <summary>
+    /// True, so that this service opens after the other services of a session: a node's anchor holds a session that contains them.
+    /// </summary>
     public bool OpensLast => true;
 
     public SessionPart Open(SessionContext session) => new(AnchorScope.NewRoot(hosts, _tree, session));

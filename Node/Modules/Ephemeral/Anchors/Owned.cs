@@ -1,6 +1,6 @@
 namespace Wetware.Host.Services.Anchors;
 
-/// <summary>Passes a value on, or disposes it.</summary>
+/// <summary>Transfers the ownership of an anchor's value, and disposes the value if the transfer fails.</summary>
 internal static class Owned
 {
     /// <summary>Passes a value to a function, and disposes it if the function does not take it.</summary>

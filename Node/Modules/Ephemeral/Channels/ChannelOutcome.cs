@@ -3,7 +3,7 @@ namespace Wetware.Host.Services.Channels;
 /// <summary>The state of a send or a receive.</summary>
 internal enum ChannelOutcome
 {
-    /// <summary>It waits.</summary>
+    /// <summary>The send or receive is still waiting.</summary>
     Pending,
 
     /// <summary>The receive has been given a value, which it must take or return.</summary>

@@ -8,6 +8,6 @@ internal class ChannelReceive<T>
     /// <summary>The value that it has been given; null if there is none.</summary>
     public ChannelSend<T>? Held { get; internal set; }
 
-    /// <summary>Its place in the queue; null if it does not wait.</summary>
+    /// <summary>The receive's node in the list of waiting receives; null if it is not waiting.</summary>
     internal LinkedListNode<ChannelReceive<T>>? Place { get; set; }
 }

@@ -15,15 +15,15 @@ internal class ChannelSend<T>(T value, long bytes)
     /// <summary>Whether the channel owns the value: it is in the buffer, or a receiver has been given it.</summary>
     public bool IsAccepted { get; internal set; }
 
-    /// <summary>Its position among all values of the channel.</summary>
+    /// <summary>The sequence number of the value among all values sent to the channel.</summary>
     internal ulong Order { get; set; }
 
-    /// <summary>Its place in a list; null if it is in none.</summary>
+    /// <summary>The value's node in the buffer or in the list of waiting sends; null if it is in neither.</summary>
     internal LinkedListNode<ChannelSend<T>>? Place { get; set; }
 
-    /// <summary>Whether a receiver has been given it.</summary>
+    /// <summary>Whether the value has been handed to a receiver, which must still take or return it.</summary>
     internal bool IsHanded { get; set; }
 
-    /// <summary>Whether its sender cancelled it after a receiver had been given it.</summary>
+    /// <summary>Whether the sender cancelled the send after the value had been handed to a receiver.</summary>
     internal bool IsCalledOff { get; set; }
 }

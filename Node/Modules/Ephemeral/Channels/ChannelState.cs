@@ -7,9 +7,9 @@ namespace Wetware.Host.Services.Channels;
 /// cref="Settled"/> and <see cref="Served"/>. Receivers get the values in the order in which they were sent, each value once. A receiver is
 /// given a value, and then takes or returns it. A returned value is the next to be delivered. Not safe for concurrent use.
 /// </summary>
-/// <param name="itemsMax">The number of values in the buffer. With 0, every send waits for a receiver.</param>
-/// <param name="bytesMax">The number of bytes in the buffer. A larger value can be passed directly to a receiver.</param>
-/// <param name="waitersMax">The number of sends that can wait, and of receives.</param>
+/// <param name="itemsMax">The maximum number of values in the buffer. With 0, every send waits for a receiver.</param>
+/// <param name="bytesMax">The maximum number of bytes in the buffer. A larger value can be passed directly to a receiver.</param>
+/// <param name="waitersMax">The maximum number of waiting sends, and separately of waiting receives.</param>
 internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMax)
 {
     private readonly LinkedList<ChannelSend<T>> _buffer = new();
@@ -29,7 +29,7 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
     /// <summary>The number of accepted values that have not been taken. Invariant: at most the capacity of the buffer.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The size of these values. Invariant: at most the capacity of the buffer.</summary>
+    /// <summary>The size in bytes of the accepted values that have not been taken. Invariant: at most the capacity of the buffer.</summary>
     public long Bytes { get; private set; }
 
     public int WaitingSends => _waiting.Count;
@@ -154,7 +154,7 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
         return true;
     }
 
-    /// <summary>Removes the buffered values of a channel without references.</summary>
+    /// <summary>Removes and returns the buffered values. Called when the last reference to the channel has been released.</summary>
     public List<ChannelSend<T>> Drain()
     {
         Invariant.Check(_waiting.Count == 0 && _receivers.Count == 0 && _handed == 0);
@@ -219,7 +219,9 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
         return send;
     }
 
-    /// <summary>Inserts a value by its order. Only returned values do not go to the end.</summary>
+    /// <summary>
+    /// Inserts a value in the order of sending. A new value goes to the end; only a value that a receiver has returned can go earlier.
+    /// </summary>
     private static void Insert(LinkedList<ChannelSend<T>> list, ChannelSend<T> send)
     {
         if (list.First is null || list.Last!.Value.Order < send.Order)

@@ -4,19 +4,23 @@ namespace Wetware.Host.Services.Channels;
 internal static class Limits
 {
     /// <summary>
-    /// Channels of one node. Each takes about a hundred bytes besides its values. When there are this many, creating another one fails as
-    /// overloaded.
+    /// The maximum number of channels of one node. Each takes about a hundred bytes besides its values. When there are this many, creating
+    /// another one fails as overloaded.
     /// </summary>
     public const int ChannelsMax = 16_384;
 
-    /// <summary>Values in the buffer of one channel, which are in memory. A larger buffer is refused.</summary>
+    /// <summary>The maximum number of values in the buffer of one channel, which are in memory. A larger buffer is refused.</summary>
     public const int ChannelItemsMax = 65_536;
 
-    /// <summary>Sends that wait at one channel, and receives. Each is a call in progress. Further ones fail as overloaded.</summary>
+    /// <summary>
+    /// The maximum number of sends that wait at one channel, and separately of receives. Each is a call in progress. Further calls fail as
+    /// overloaded.
+    /// </summary>
     public const int ChannelWaitersMax = 1_024;
 
     /// <summary>
-    /// Bytes of one value, including its overhead. Larger values are refused. Send a capability that provides them instead.
+    /// The maximum size in bytes of one value, including its overhead. Larger values are refused. Send a capability that provides them
+    /// instead.
     /// </summary>
     public const long ChannelValueBytesMax = 1L << 20;
 
@@ -26,9 +30,11 @@ internal static class Limits
     /// <summary>The approximate memory of a capability in a value, in bytes.</summary>
     public const int ChannelCapabilityBytes = 256;
 
-    /// <summary>Bytes in the buffer of one channel: several of the largest values.</summary>
+    /// <summary>The maximum number of bytes in the buffer of one channel: several of the largest values.</summary>
     public const long ChannelBytesMax = 16L << 20;
 
-    /// <summary>Bytes of the values in all channels of one node, including waiting sends. Beyond it, sends fail as overloaded.</summary>
+    /// <summary>
+    /// The maximum size in bytes of the values in all channels of one node, including waiting sends. Beyond it, sends fail as overloaded.
+    /// </summary>
     public const long ChannelsBytesMax = 64L << 20;
 }

@@ -6,18 +6,24 @@ internal static class Limits
     /// <summary>Bytes that a subscription takes besides its call: its queue, its stream, and the message that it is sending.</summary>
     public const int SubscriptionBytes = 8 << 10;
 
-    /// <summary>Subscriptions of one node, or fewer if its memory budget is small. Further ones fail as overloaded.</summary>
+    /// <summary>
+    /// The maximum number of subscriptions of one node, or fewer if its memory budget is small. Further ones fail as overloaded.
+    /// </summary>
     public const int SubscriptionsMax = 16_384;
 
-    /// <summary>Bytes that all subscriptions of one node keep for slow consumers. Further messages are dropped and counted.</summary>
+    /// <summary>
+    /// The maximum number of bytes that all subscriptions of one node keep for slow consumers. Further messages are dropped and counted.
+    /// </summary>
     public const long SubscriptionsBytesMax = 64L << 20;
 
-    /// <summary>Bytes that a kept message takes besides its content. Without them, empty messages would cost nothing.</summary>
+    /// <summary>
+    /// Bytes that a kept message takes besides its content. Without this charge, any number of empty messages could be kept.
+    /// </summary>
     public const int MessageOverheadBytes = 32;
 
     /// <summary>
-    /// Publications of one node that can wait for the gossip loop at the same time. They delay the frames of other nodes, because signing
-    /// one takes about a tenth of a millisecond.
+    /// The maximum number of publications of one node that can wait for the gossip loop at the same time. They delay the frames of other
+    /// nodes, because signing one takes about a tenth of a millisecond.
     /// </summary>
     public const int PublicationsPendingMax = 16;
 }

@@ -54,12 +54,12 @@ internal sealed class ProviderHub
         }
     }
 
-    /// <summary>Lists a location.</summary>
-    /// <returns>Its number.</returns>
+    /// <summary>Registers the location of a service.</summary>
+    /// <returns>The id of the new entry.</returns>
     /// <exception cref="RpcException">The location is malformed or too large, or the node lists too many.</exception>
     public ulong Add(Location.Reader wire, uint ttl, PeerId account)
     {
-        // The copy checks the size, before anything is decoded.
+        // Copy the location first: copying enforces the size limit before anything is decoded.
         var location = new ListedLocation(HeldValue.From(wire.Raw, ExceededLimit.Of(Limits.LocationBytesMax), "a location"), account);
         try
         {

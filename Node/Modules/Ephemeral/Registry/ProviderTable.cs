@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Registry;
 /// <param name="entriesMax">Largest number of entries. Adding more fails.</param>
 internal sealed class ProviderTable<T>(int entriesMax)
 {
-    /// <summary>The expiry time of entries without one.</summary>
+    /// <summary>The expiry time of entries that never expire.</summary>
     public const long Never = long.MaxValue;
 
     private readonly Dictionary<string, SortedDictionary<ulong, Entry>> _services = new(StringComparer.Ordinal);
@@ -20,10 +20,10 @@ internal sealed class ProviderTable<T>(int entriesMax)
     /// <summary>The number of entries, including expired ones that have not been removed.</summary>
     public int Count => _names.Count;
 
-    /// <summary>Removed expired entries. The caller takes them from the queue.</summary>
+    /// <summary>The entries that were removed because they expired. The caller must dequeue them.</summary>
     public Queue<T> Expired { get; } = new();
 
-    /// <summary>Lists an entry.</summary>
+    /// <summary>Adds an entry that expires at the time <c>until</c>.</summary>
     /// <returns>False if there is no room.</returns>
     public bool TryAdd(string service, T value, long until, long now, out ulong id)
     {

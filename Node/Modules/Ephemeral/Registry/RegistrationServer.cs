@@ -4,7 +4,7 @@ namespace Wetware.Host.Services.Registry;
 
 /// <summary>Keeps a location listed as long as there is a reference to this object.</summary>
 /// <param name="hub">The list that contains the location.</param>
-/// <param name="id">Its number there.</param>
+/// <param name="id">The id of the location's entry in that list.</param>
 /// <param name="ended">Called once, when the entry has ended.</param>
 internal sealed class RegistrationServer(ProviderHub hub, ulong id, Action ended) : Protocol.Wire.Registry.Registration.IServer, IDisposable
 {

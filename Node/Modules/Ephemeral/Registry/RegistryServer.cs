@@ -120,7 +120,10 @@ internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRight
         call.Results.Silent = (uint)silent;
     }
 
-    /// <summary>Returns the list of a node; null if it does not answer, or runs without this module.</summary>
+    /// <summary>
+    /// Asks one node for its providers of a service. <c>Providers</c> is null if the node does not answer or lacks this module.
+    /// <c>IsSilent</c> is true only in the first case.
+    /// </summary>
     private async Task<(NodeProviders? Providers, bool IsSilent)> AskAsync(PeerId peer, string service, CancellationToken cancellationToken)
     {
         using var limit = cancellationToken.WithTimeout(s_patience, time);

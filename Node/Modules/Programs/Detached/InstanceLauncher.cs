@@ -90,7 +90,9 @@ internal sealed class InstanceLauncher(
         }
     }
 
-    /// <summary>Points the registry's name to a process, if its owner may write that name.</summary>
+    /// <summary>
+    /// Registers a process under its instance's name in the registry of processes, if the program's owner may write that name.
+    /// </summary>
     public Task NameAsync(Slot slot, Run run, SlotLock? held) =>
         run.Owner.Allows(ServiceNames.Names, GrantText.Write, $"{StoredProgram.NameEnvironment}/{slot.Name}")
             ? names.TakeOverAsync(StoredProgram.NameEnvironment, slot.Name, new(node.Server, run.Process.Pid), () =>

@@ -87,7 +87,8 @@ internal sealed class InstanceRunner(
 
     private async Task RepeatAsync(CancellationToken stop)
     {
-        // An instance with a lock gives up after some failed starts, because another node may have what this one is missing.
+        // An instance with a lock gives up after several failed starts, so that another node can take the lock. That node may have what the
+        // start needs.
         for (var blocked = 0; _lock is null || blocked < Limits.FailuresMax; )
         {
             try

@@ -8,13 +8,18 @@ internal static class Limits
     /// </summary>
     public const int InstancesMax = 1_024;
 
-    /// <summary>Bytes of a name, so that it fits the registry with the suffix of an instance. Longer ones are refused.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a name, so that it fits the registry with the suffix of an instance. Longer ones are refused.
+    /// </summary>
     public const int NameBytesMax = 200;
 
-    /// <summary>Bytes of a stored specification, so that all fit one answer. Larger ones are refused.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a stored specification, so that the specifications of all programs fit into one answer. Larger ones are
+    /// refused.
+    /// </summary>
     public const int SpecBytesMax = 16 << 10;
 
-    /// <summary>Bytes of an instance's output that its node keeps. Older ones are dropped.</summary>
+    /// <summary>The number of most recent bytes of an instance's output that its node keeps. Older output is dropped.</summary>
     public const int OutputBytesMax = 64 << 10;
 
     /// <summary>The number of nodes that store a copy of a program's WebAssembly module.</summary>
@@ -31,13 +36,15 @@ internal static class Limits
     /// <summary>The delay after the first failure. It doubles with each further one.</summary>
     public static TimeSpan BackoffMin => TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The longest delay after a run.</summary>
+    /// <summary>The longest delay before a program whose run has ended is restarted.</summary>
     public static TimeSpan BackoffMax => TimeSpan.FromSeconds(30);
 
-    /// <summary>The longest delay after a failed start, which costs little.</summary>
+    /// <summary>
+    /// The longest delay before a failed start is retried. It is shorter than <c>BackoffMax</c>, because a failed start costs little.
+    /// </summary>
     public static TimeSpan BlockedBackoffMax => TimeSpan.FromSeconds(5);
 
-    /// <summary>A run of this length ends the backoff.</summary>
+    /// <summary>A run that lasts this long resets the count of failures, and so the restart delay.</summary>
     public static TimeSpan StableAfter => TimeSpan.FromSeconds(10);
 
     /// <summary>An instance that is pending for longer gets a health condition. A restart of its node takes less.</summary>

@@ -65,7 +65,7 @@ internal sealed class PrivateFolders(string root, long bytesMax)
         }
         catch (DirectoryNotFoundException)
         {
-            // The folder was just renamed for a new size, or deleted with its program. To assume files is the safe answer.
+            // The folder was just renamed for a new size, or deleted with its program. Report that it has files, which is the safe answer.
             return true;
         }
     }

@@ -165,7 +165,8 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
             }
         }
 
-        // The process of a program that was just removed may still have the name.
+        // Refuse a new program whose name another process holds. An instance of a detached program does not count, because the process of a
+        // program that was just removed may still have the name.
         if (
             old is null
             && await names.GetAsync($"{StoredProgram.NameEnvironment}/{program.Name}").ConfigureAwait(false) is { } holder

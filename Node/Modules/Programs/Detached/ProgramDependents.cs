@@ -46,7 +46,7 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
                 effects.Add(OfEmptyFolder(program, loss));
             }
 
-            // A program with an instance on each node has nothing to move.
+            // Only programs with a count or a fixed node are checked. A program that runs on every node of a query has no instance to move.
             if (runsThere && program is { Spec.FolderBytes: 0 } and ({ Spec.Count: > 0 } or { Node.IsNone: false }))
             {
                 var others = survey.NodesOf(program).FindAll(other => other != loss.Peer && !survey.IsLeaving(other));
@@ -121,7 +121,10 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
         };
     }
 
-    /// <summary>An empty folder holds nothing to lose, but its program may write to it at any moment.</summary>
+    /// <summary>
+    /// Describes the effect of a node's loss on a program whose private folder there is empty. No data would be lost yet, but the program
+    /// may write to the folder at any moment.
+    /// </summary>
     private static Effect OfEmptyFolder(StoredProgram program, NodeLoss loss)
     {
         var subject = $"program {program.Name}";

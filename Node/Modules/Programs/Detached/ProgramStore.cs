@@ -51,7 +51,9 @@ internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean, IHosts hos
     public QueueOperation[] Expect(Slot slot, ulong stateRevision) =>
         [Expect(Specs + slot.Program.Name, slot.Program.Revision), Expect(slot.StateKey, stateRevision)];
 
-    /// <summary>Returns false if another change has come first.</summary>
+    /// <summary>
+    /// Stores a program. Returns false if the program, the list of programs or the pin of its module has changed since the caller read it.
+    /// </summary>
     public Task<bool> PutAsync(StoredProgram program, ulong revision, ulong version, QueueOperation isPinned, CancellationToken stop) =>
         keys.CommitAsync(
             [

@@ -24,7 +24,8 @@ internal sealed class ProgramSurvey(
     public bool IsLeaving(PeerId node) => leaving.Count > 0 && leaving.Contains(NodeName.Of(node));
 
     /// <summary>
-    /// Whether a node has the data of another cluster, such as the one that a recovery has replaced. It gossips, but starts no program.
+    /// Whether a node has the data of another cluster, such as the old cluster from before a recovery. Such a node takes part in gossip,
+    /// but starts none of this cluster's programs.
     /// </summary>
     public bool IsForeign(PeerId node) =>
         node != self

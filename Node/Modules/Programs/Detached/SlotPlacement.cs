@@ -10,7 +10,9 @@ namespace Wetware.Host.Services.Detached;
 /// </summary>
 internal sealed class SlotPlacement(PeerId self)
 {
-    /// <summary>The most steps that a node waits, whatever its rank. This bounds the time of a failover.</summary>
+    /// <summary>
+    /// A node waits one delay step for each node that ranks before it, but at most this many steps. This bounds the time of a failover.
+    /// </summary>
     private const int RankMax = 2;
 
     private static readonly TimeSpan s_failoverStep = TimeSpan.FromMilliseconds(300);
@@ -43,7 +45,7 @@ internal sealed class SlotPlacement(PeerId self)
                 var state = survey.StateOf(slot);
 
                 // After a restart of all nodes, the node with the private folder may be the last to return. So a node that has just started
-                // leaves it time.
+                // waits for it, for one time to live of the lock.
                 var awaitsFolder =
                     program.Spec.FolderBytes > 0 && state is not null && state.Node != self && now < program.Spec.LockTimeToLive;
                 if (

@@ -3,13 +3,19 @@ namespace Wetware.Host.Services.Names;
 /// <summary>The limits of the registry of processes.</summary>
 internal static class Limits
 {
-    /// <summary>Bytes of a name or an environment (a namespace for names), so that both fit a key. Longer ones are refused.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a name or an environment (a namespace for names), so that both fit a key. Longer ones are refused.
+    /// </summary>
     public const int NameBytesMax = 255;
 
-    /// <summary>Names in the cluster, because nodes read all of them when a named process ends. Further ones are refused.</summary>
+    /// <summary>
+    /// The maximum number of names in the cluster, because nodes read all of them when a named process ends. Further ones are refused.
+    /// </summary>
     public const int NamesMax = 16_384;
 
-    /// <summary>Names in one environment, so that the users of others have room. Further ones are refused.</summary>
+    /// <summary>
+    /// The maximum number of names in one environment, which leaves room for other environments. Further names are refused.
+    /// </summary>
     public const int EnvironmentNamesMax = NamesMax / 4 * 3;
 
     /// <summary>

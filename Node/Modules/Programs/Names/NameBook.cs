@@ -16,7 +16,7 @@ internal sealed class NameBook(ReservedKeys keys)
     private const string Leases = "lease/";
 
     /// <summary>
-    /// Whether a node id belongs to another runtime than Wetware. The ids of Wetware nodes start with a time, so they need more than 32
+    /// Whether a node id belongs to a runtime other than Wetware. The ids of Wetware nodes start with a time, so they need more than 32
     /// bits.
     /// </summary>
     public static bool IsForeign(ServerId node) => node.Value <= uint.MaxValue;

@@ -14,7 +14,7 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = null, ProcessorShares? shares = null)
 {
-    // A small call can ask for a large program, so few are read at a time.
+    // Limits concurrent reads of bytecode from blobs, because a small request can make the node load a large program.
     private readonly RateLimiter _fetches = Permits.Of(Limits.CompilationsMax);
 
     private readonly Lock _lock = new();
@@ -72,8 +72,8 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
     }
 
     /// <summary>
-    /// Caches bytecode for all clients, even if it came from a blob. So its program can read it without a right to blobs, like any other
-    /// program.
+    /// Caches bytecode as readable by all clients, even if it came from a blob. So a program can read its own bytecode without the right to
+    /// read blobs.
     /// </summary>
     public void Share(Cid cid, byte[] bytecode) => Put(cid, bytecode, isBlob: false);
 

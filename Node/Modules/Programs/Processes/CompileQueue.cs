@@ -53,7 +53,7 @@ internal sealed class CompileQueue(TimeSpan shortTime)
         }
     }
 
-    // On a thread of its own, because the few threads of the pool serve the node's connections.
+    // Compile on a dedicated thread, because the few threads of the pool must serve the node's connections.
     private static Task<IModule> StartAsync(Func<CancellationToken, IModule> compile, CancellationToken stop) =>
         Task.Factory.StartNew(() => compile(stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

@@ -132,7 +132,7 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
         }
 
         var streams = ProcessStreams.From(stdio);
-        // The program gets its own executor. A reference to its starter's one would keep the starter's group alive.
+        // The program gets its own executor. A reference to its starter's executor would keep the starter's process group alive.
         var hasExecutor = !session.Executor.Capability.IsNull;
         var capabilities = HeldSession.WithoutExecutor(session);
         try
@@ -160,7 +160,10 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
         }
     }
 
-    /// <summary>Creates the executor of a program. Like the program, it ends with the rights of the account.</summary>
+    /// <summary>
+    /// Creates the executor with which a program starts children. Like the program, the executor is revoked when the account's rights
+    /// change.
+    /// </summary>
     public Executor.Client NewExecutor(uint child)
     {
         var executor = new ExecutorServer(table, bytecode, new ProcessGroup(child, group.Budget));

@@ -15,14 +15,15 @@ internal static class Limits
     public const int BytecodeOverheadBytes = 512;
 
     /// <summary>
-    /// Executors that one program leases: one for each node that it starts programs on. Further leases fail as overloaded.
+    /// The maximum number of executors that one program leases: one for each node that it starts programs on. Further leases fail as
+    /// overloaded.
     /// </summary>
     public const int ProcessLeasesMax = 1_024;
 
     /// <summary>Bytes of a page of WebAssembly's memory (core specification, section 2.5.5).</summary>
     public const int WasmPageBytes = 64 << 10;
 
-    /// <summary>Characters of a program's arguments and environment together, about the limit of Linux.</summary>
+    /// <summary>The maximum length in characters of a program's arguments and environment together, about the limit of Linux.</summary>
     public const int ProcessTextMax = 1 << 20;
 
     /// <summary>
@@ -30,12 +31,15 @@ internal static class Limits
     /// </summary>
     public const int MemoryBytesPerTableElement = 64;
 
-    /// <summary>Bytes of output that gather while the previous ones are sent. Then the program waits.</summary>
+    /// <summary>
+    /// The maximum number of output bytes that are buffered while the previous batch is being sent. At the limit, the program's write
+    /// waits.
+    /// </summary>
     public const int OutputBytesMax = 128 << 10;
 
     /// <summary>
-    /// The most short compilations at a time, and the most long ones. One account gets one place of each kind, so it cannot block the
-    /// others.
+    /// The maximum number of concurrent short compilations, and separately of long ones. An account can run only one of each kind, so it
+    /// cannot block other accounts.
     /// </summary>
     public const int CompilationsMax = 2;
 
@@ -45,7 +49,7 @@ internal static class Limits
     /// <summary>Bytes of memory that a compilation gets even on a small host, because programs of a few megabytes need them.</summary>
     public const long CompileBytesMin = 384 << 20;
 
-    /// <summary>Modules that wait to be compiled in advance. Further ones are compiled when they start.</summary>
+    /// <summary>The maximum number of modules that wait to be compiled in advance. Further ones are compiled when they start.</summary>
     public const int PreparationsMax = 8;
 
     /// <summary>
@@ -57,7 +61,10 @@ internal static class Limits
     /// <summary>Seconds that a start waits for the compiler. Then it fails, and its compilation is cancelled.</summary>
     public const int CompileSecondsMax = 300;
 
-    /// <summary>Programs of a tree or a session that are killed at a time. The others wait, so that the node keeps its processor.</summary>
+    /// <summary>
+    /// The maximum number of programs of a process tree or a session that are killed at a time. The rest wait for the next batch, so that
+    /// exiting threads do not starve the node of processor time.
+    /// </summary>
     public const int KillsMax = 64;
 
     /// <summary>
@@ -66,21 +73,29 @@ internal static class Limits
     /// </summary>
     public const int KillMilliseconds = 500;
 
-    /// <summary>Characters of the reason for a trap or a rejection. The rest is cut off, so that a module cannot fill the log.</summary>
+    /// <summary>
+    /// The maximum length in characters of the reason for a trap or a rejection. The rest is cut off, so that a module cannot fill the log.
+    /// </summary>
     public const int ReasonCharactersMax = 500;
 
     /// <summary>Milliseconds between two checks of the quotas. In this time, a program can fill about half a gigabyte of memory.</summary>
     public const int QuotaMilliseconds = 250;
 
-    /// <summary>Message leases that the host renews for one program. Further ones are refused.</summary>
+    /// <summary>The maximum number of message leases that the host renews for one program. Further ones are refused.</summary>
     public const int ProgramLeasesMax = 64;
 
-    /// <summary>Bytes of the leased messages of a program, which the host keeps too. At this limit, further leases are refused.</summary>
+    /// <summary>
+    /// The maximum size in bytes of the leased messages of a program, which the host keeps too. At this limit, further leases are refused.
+    /// </summary>
     public const int ProgramLeaseBytesMax = 4 << 20;
 
-    /// <summary>Accounts whose programs are time-sliced separately. Further accounts share these run queues.</summary>
+    /// <summary>
+    /// The maximum number of accounts whose programs are time-sliced separately. Further accounts share these run queues.
+    /// </summary>
     public const int RunQueuesMax = 8;
 
-    /// <summary>Bytes of a blob that a program reads in one call, which must fit a message. A larger one is refused.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a blob that a program reads in one call, which must fit a message. A larger one is refused.
+    /// </summary>
     public const int BlobBytesMax = 32 << 20;
 }

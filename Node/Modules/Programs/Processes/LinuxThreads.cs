@@ -43,7 +43,8 @@ internal static unsafe partial class LinuxThreads
     {
         try
         {
-            // The fields after the name; see proc_pid_stat(5).
+            // Split the fields that follow the thread's name. The first is the state, and the eighth is the count of minor faults; see
+            // proc_pid_stat(5).
             return File.ReadAllText($"/proc/{thread}/task/{thread}/stat").Split(") ")[^1].Split(' ', 9) is { Length: 9 } fields
                 ? (fields[0] == "R", Number(fields[7]))
                 : default;
@@ -71,7 +72,7 @@ internal static unsafe partial class LinuxThreads
 
     public static TimeSpan ProcessorTime(int id, bool isProcess = false)
     {
-        // The id of the clock is the one that clock_getcpuclockid(3) or pthread_getcpuclockid(3) returns.
+        // Compute the id of the CPU-time clock as clock_getcpuclockid(3) and pthread_getcpuclockid(3) do.
         var time = stackalloc long[2];
         return ClockTime((~id << 3) | (isProcess ? 2 : 6), time) == 0
             ? new TimeSpan((time[0] * TimeSpan.TicksPerSecond) + (time[1] / TimeSpan.NanosecondsPerTick))

@@ -13,7 +13,7 @@ internal sealed class OutputPump
     private ArrayBufferWriter<byte> _filling = new();
     private ArrayBufferWriter<byte> _sending = new();
 
-    // Where the bytes of the filling batch go. Invariant: null exactly if there are none.
+    // The destination of the batch that is being filled. Invariant: null exactly if that batch is empty.
     private IDestination? _destination;
     private TaskCompletionSource? _room;
     private bool _isRunning;

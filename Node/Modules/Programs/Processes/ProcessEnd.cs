@@ -20,7 +20,7 @@ internal readonly record struct ProcessEnd(Ending Ending, uint ExitCode, string 
     public static ProcessEnd Trapped(string reason) => new(Ending.Trapped, TrapCode, Printable(reason));
 
     /// <summary>
-    /// Shortens a reason and removes its control characters. It can quote names from the module, and goes to logs and terminals.
+    /// Shortens a reason and removes its control characters. A reason can quote names from the module, and goes to logs and terminals.
     /// </summary>
     public static string Printable(string reason) =>
         string.Concat(reason.Take(Limits.ReasonCharactersMax).Select(static one => char.IsControl(one) ? ' ' : one));

@@ -25,7 +25,8 @@ public sealed record ProcessOptions
     }
 
     /// <summary>
-    /// The engine of programs that name none. By default, the first of <see cref="Engines"/> that loads, or the managed one.
+    /// The name of the engine for programs that do not choose one. By default, it is the first of <see cref="Engines"/> that loads, or else
+    /// the managed engine.
     /// </summary>
     [Setting("Engine of programs that name none: wasmtime or managed. By default, the first that loads.", "--engine", Value = "name")]
     public string Engine { get; init; } = "";
@@ -41,19 +42,21 @@ public sealed record ProcessOptions
         init => _folders = value;
     }
 
-    /// <summary>The number of concurrent programs on the node. Each takes a thread and its memory.</summary>
+    /// <summary>The maximum number of concurrent programs on the node. Each takes a thread and its memory.</summary>
     [Setting("Number of concurrent programs on the node.", Min = "0")]
     public int CountMax { get; init; } = 1024;
 
-    /// <summary>The number of concurrent programs of one session, including those that its programs start.</summary>
+    /// <summary>The maximum number of concurrent programs of one session, including those that its programs start.</summary>
     [Setting("Number of concurrent programs of one session, including those that its programs start.", Min = "0")]
     public int SessionCountMax { get; init; } = 64;
 
-    /// <summary>Bytes of memory of one program; a whole number of 64 KiB pages.</summary>
+    /// <summary>The maximum memory of one program in bytes; a whole number of 64 KiB pages.</summary>
     [Setting("Memory of one program; a whole number of 64 KiB pages.", Min = "64KiB", Max = "4GiB")]
     public long MemoryBytesMax { get; init; } = 256L << 20;
 
-    /// <summary>Bytes of memory of all programs; 0 for half the memory budget. Beyond it, the largest programs are stopped.</summary>
+    /// <summary>
+    /// The maximum memory of all programs together in bytes; 0 for half the memory budget. Beyond it, the largest programs are stopped.
+    /// </summary>
     [Setting("Memory of all programs; 0 for half the memory budget. Beyond it, the largest programs are stopped.", Min = "0")]
     public long TotalMemoryBytesMax { get; init; }
 
@@ -61,11 +64,14 @@ public sealed record ProcessOptions
     [Setting("Processor time that a program can use on Linux. Unlimited by default.", Min = "10ms")]
     public TimeSpan? CpuTimeMax { get; init; }
 
-    /// <summary>The processors that busy programs leave to the node on Linux. Programs always get one.</summary>
+    /// <summary>
+    /// The number of processors that are reserved for the node on Linux while programs are busy. Programs always get at least one
+    /// processor.
+    /// </summary>
     [Setting("Processors that busy programs leave to the node on Linux. Programs always get one.", Min = "0")]
     public int ReservedProcessors { get; init; } = 1;
 
-    /// <summary>Bytes of stack of one program.</summary>
+    /// <summary>The stack size of one program in bytes.</summary>
     [Setting("Stack of one program.", Min = "64KiB", Max = "64MiB")]
     public int StackBytes { get; init; } = 1 << 20;
 
@@ -81,19 +87,19 @@ public sealed record ProcessOptions
     [Setting("How long the program of a crawl can take for one page.", Min = "1ms")]
     public TimeSpan ItemTimeMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The processor time to compile one program.</summary>
+    /// <summary>The maximum processor time to compile one program.</summary>
     [Setting("Processor time to compile one program.", Min = "100ms")]
     public TimeSpan CompileTimeMax { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Bytes of memory to compile one program. A host with little memory allows less.</summary>
+    /// <summary>The maximum memory in bytes to compile one program. A host with little memory allows less.</summary>
     [Setting("Memory to compile one program. A small machine allows less.", Min = "128MiB")]
     public long CompileBytesMax { get; init; } = 2L << 30;
 
-    /// <summary>Bytes of bytecode that the node caches. The least recently used bytecode is removed.</summary>
+    /// <summary>The maximum size in bytes of the bytecode that the node caches. The least recently used bytecode is removed.</summary>
     [Setting("Size of the cache for bytecode. The least recently used bytecode is removed.", Min = "1")]
     public long BytecodeBytesMax { get; init; } = 256L << 20;
 
-    /// <summary>Bytes of compiled modules that the node caches.</summary>
+    /// <summary>The maximum size in bytes of the compiled modules that the node caches.</summary>
     [Setting("Size of the cache for compiled programs.", Min = "1")]
     public long CompiledBytesMax { get; init; } = 512L << 20;
 
@@ -108,8 +114,8 @@ public sealed record ProcessOptions
     public long CodeBytesMax { get; init; } = 1L << 30;
 
     /// <summary>
-    /// The total size of the private folders of all detached programs (those that the cluster keeps running) on the node. Each folder
-    /// counts with its size limit.
+    /// The maximum total size in bytes of the private folders of all detached programs (those that the cluster keeps running) on the node.
+    /// Each folder counts with its size limit.
     /// </summary>
     [Setting("Sum of the sizes of the private folders of detached programs. One account can have three quarters.", Min = "0")]
     public long FolderBytesMax { get; init; } = 16L << 30;

@@ -375,7 +375,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
 
     private List<GuestProcess> Seen(ProcessGroup group) => Select(process => IsSeen(group, process));
 
-    /// <summary>Returns some processes with their descendants, parents before children.</summary>
+    /// <summary>Returns the processes that match <c>isOne</c>, and all their descendants, parents before children.</summary>
     private List<GuestProcess> Select(Func<GuestProcess, bool> isOne)
     {
         var found = new List<GuestProcess>();

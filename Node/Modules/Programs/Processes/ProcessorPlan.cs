@@ -10,7 +10,7 @@ internal static class ProcessorPlan
     /// </summary>
     /// <param name="loads">The runnable threads of each account, in ascending order.</param>
     /// <param name="processors">The number of processors.</param>
-    /// <param name="reserved">How many of them the node wants.</param>
+    /// <param name="reserved">The number of processors to reserve for the node.</param>
     public static Range[]? Divide(int[] loads, int processors, int reserved)
     {
         Invariant.Check(loads is [] or [> 0, ..] && loads.SequenceEqual(loads.Order()));
@@ -33,8 +33,9 @@ internal static class ProcessorPlan
             return plan;
         }
 
-        // There are more accounts than free processors. Accounts with fewer than half the threads of the busiest one get processors apart
-        // from the others, which would crowd them out. If only one processor is free, they share one of the node's.
+        // There are more accounts than free processors, so they form two sets with separate processors. Light accounts, which have fewer
+        // than half the threads of the busiest account, are thus not crowded out by the heavy ones. If only one processor is free, the
+        // light accounts share one of the node's reserved processors.
         var modest = loads.Count(load => load * 2 < loads[^1]);
         var border = modest == 0 || free == 1 ? reserved : reserved + Math.Clamp(free * modest / loads.Length, 1, free - 1);
         plan.AsSpan(..modest).Fill((free == 1 ? reserved - 1 : reserved)..border);

@@ -59,7 +59,7 @@ internal sealed class ProcessorShares(int reserved, JobSupervisor jobs)
 
     private void Remove(ProgramThread thread) => Invariant.Check(_threads.TryRemove(thread.Id, out _));
 
-    /// <summary>Where the programs of an account may run; null for everywhere.</summary>
+    /// <summary>The processors on which an account's programs may run; null for all processors.</summary>
     public int[]? Of(PeerId account) => _plan.GetValueOrDefault(account);
 
     private static int[] Rotated(int[] all) =>

@@ -30,7 +30,9 @@ internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<Pr
 
     public long ChildBytes => Child is > 0 and var child ? LinuxThreads.PrivateBytes(child) : 0;
 
-    /// <summary>An estimate of the memory of its program.</summary>
+    /// <summary>
+    /// An estimate of the program's memory in bytes: one page for each page fault of the thread, plus the memory of its child process.
+    /// </summary>
     public long TouchedBytes => (LinuxThreads.Status(Id).PageFaults * Environment.SystemPageSize) + ChildBytes;
 
     private int Child => Store?.ChildProcessId ?? 0;
@@ -55,7 +57,8 @@ internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<Pr
     {
         lock (_lock)
         {
-            // A child that starts meanwhile can inherit the old processors, so a busy one is confined again.
+            // A child process that starts during this call can inherit the old processor affinity. So the affinity of a busy child is set
+            // again even if it has not changed.
             if (!_isFree && (!processors.AsSpan().SequenceEqual(_processors) || (_wasRunnable && Child > 0)))
             {
                 _processors = processors;

@@ -8,7 +8,8 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 internal sealed class Quotas(ProcessOptions options)
 {
-    // The lowest native memory of the process since programs began to run. It is not charged to them.
+    // The lowest native memory use of the process, in bytes, since programs began to run. Only the memory above this baseline is charged to
+    // programs.
     private long? _baseline;
 
     /// <summary>The resident memory of the process outside the managed heap.</summary>

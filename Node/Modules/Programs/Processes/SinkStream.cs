@@ -4,7 +4,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>Writes to a sink. Flow control makes a fast writer wait. Owns the reference.</summary>
+/// <summary>
+/// A stream that writes a program's output to a <c>ByteSink</c> capability over RPC. Flow control makes a fast writer wait. Owns its
+/// reference to the sink.
+/// </summary>
 internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump, OutputTail tail)
     : SequentialStream(FileAccess.Write),
         OutputPump.IDestination

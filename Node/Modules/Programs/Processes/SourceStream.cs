@@ -4,7 +4,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>Reads from a source, with one call per read. Owns the reference.</summary>
+/// <summary>
+/// A stream that reads from a <c>ByteSource</c> capability, with one RPC call per read. Owns its reference to the source.
+/// </summary>
 internal sealed class SourceStream(ByteSource.Client source) : SequentialStream(FileAccess.Read)
 {
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
