@@ -7,28 +7,28 @@ namespace Wetware.Host.Tests.Consensus;
 public sealed class BusyLeaderTests
 {
     private const int Commands = 40;
-    private readonly LockstepCluster _cluster = new(nodes: 3, groups: 1, heartbeatTicks: 1);
+    private readonly MemberLab _lab = MemberLab.Founded(3);
     private readonly ulong _before;
 
     public BusyLeaderTests()
     {
         GroupOf(1).Waiters.IsCounted = GroupOf(2).Waiters.IsCounted = true;
-        _cluster.Elect(0, 0);
+        _lab.Elect(0);
         for (var i = 0; i < Commands; i++)
         {
-            _cluster.Submit(0, 0);
+            _lab.Submit();
         }
 
-        (_before, _cluster.Requests) = (GroupOf(0).Status.Applied.Value, 0);
+        (_before, _lab.Requests) = (GroupOf(0).Status.Applied.Value, 0);
     }
 
     [Fact]
     public void A_follower_learns_a_commit_at_once_if_a_request_waits_there_and_otherwise_at_the_next_tick()
     {
         GroupOf(1).Waiters.Enter();
-        _cluster.Submit(0, 0);
+        _lab.Submit();
         Assert.Equal((1, 1, 0), (Applied(0), Applied(1), Applied(2)));
-        _cluster.Tick();
+        _lab.Tick();
         Assert.Equal(1, Applied(2));
     }
 
@@ -39,21 +39,22 @@ public sealed class BusyLeaderTests
     {
         Propose(bytes);
         Assert.Equal(Commands, Applied(0));
-        Assert.Equal(4 * appends, _cluster.Requests);
+        Assert.Equal(4 * appends, _lab.Requests);
     }
 
     [Fact]
     public void Commands_wait_at_most_two_ticks_for_a_commit_that_does_not_come()
     {
-        _cluster.Silent.UnionWith([1, 2]);
+        _lab[1].IsSilent = true;
+        _lab[2].IsSilent = true;
         var last = Propose(8)[^1];
-        _cluster.Tick();
-        _cluster.Tick();
+        _lab.Tick();
+        _lab.Tick();
         Assert.Equal(0, Applied(0));
         Assert.Equal(_before + Commands, last.Index.Value);
     }
 
-    private RaftGroup GroupOf(int node) => _cluster.GroupsOf(node)[0];
+    private RaftGroup GroupOf(int node) => _lab[node].Group;
 
     private int Applied(int node) => (int)(GroupOf(node).Status.Applied.Value - _before);
 
@@ -64,7 +65,7 @@ public sealed class BusyLeaderTests
             .Range(1, Commands)
             .Select(i => Proposal.Rent(completions, command, new EntryHeader(1, (ulong)i), long.MaxValue, default))
             .ToList();
-        _cluster.Deliver(0, proposals.Select(proposal => new RaftEvent(RaftEventKind.Proposal, GroupOf(0).Id) { Subject = proposal }));
+        _lab.Deliver(0, proposals.Select(proposal => new RaftEvent(RaftEventKind.Proposal, GroupOf(0).Id) { Subject = proposal }));
         return proposals;
     }
 }

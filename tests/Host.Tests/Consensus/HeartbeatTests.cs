@@ -14,9 +14,9 @@ public sealed class HeartbeatTests
     [InlineData(512)]
     public void The_heartbeats_of_any_number_of_groups_are_one_request_per_peer_and_interval(int groups)
     {
-        var cluster = Started(groups, group => 0);
-        Assert.Equal(2 * (Nodes - 1) * Intervals, cluster.Requests); // Heartbeats, and the answers to them.
-        Assert.Equal(2 * (Nodes - 1) * Intervals * groups, cluster.Messages);
+        var lab = Started(groups, group => 0);
+        Assert.Equal(2 * (Nodes - 1) * Intervals, lab.Requests); // Heartbeats, and the answers to them.
+        Assert.Equal(2 * (Nodes - 1) * Intervals * groups, lab.Messages);
     }
 
     [Theory]
@@ -24,47 +24,50 @@ public sealed class HeartbeatTests
     [InlineData(512)]
     public void Leaders_on_all_nodes_share_the_requests_too(int groups)
     {
-        var cluster = Started(groups, group => group % Nodes);
-        Assert.Equal(2 * Nodes * (Nodes - 1) * Intervals, cluster.Requests);
-        Assert.Equal(2 * (Nodes - 1) * Intervals * groups, cluster.Messages);
+        var lab = Started(groups, group => group % Nodes);
+        Assert.Equal(2 * Nodes * (Nodes - 1) * Intervals, lab.Requests);
+        Assert.Equal(2 * (Nodes - 1) * Intervals * groups, lab.Messages);
     }
 
     [Fact]
     public void A_command_is_two_messages_to_each_follower_and_one_answer()
     {
-        var cluster = Started(groups: 1, group => 0);
-        (cluster.Requests, cluster.Messages) = (0, 0);
-        cluster.Propose(0, 0);
-        Assert.Equal(3 * (Nodes - 1), cluster.Requests);
-        Assert.Equal(3 * (Nodes - 1), cluster.Messages);
+        var lab = Started(groups: 1, group => 0);
+        (lab.Requests, lab.Messages) = (0, 0);
+        lab.Replicate();
+        Assert.Equal(3 * (Nodes - 1), lab.Requests);
+        Assert.Equal(3 * (Nodes - 1), lab.Messages);
     }
 
     // The leaders are elected at different ticks of the interval.
-    private static LockstepCluster Started(int groups, Func<int, int> leaderOf)
+    private static MemberLab Started(int groups, Func<int, int> leaderOf)
     {
-        var cluster = new LockstepCluster(Nodes, groups, HeartbeatTicks);
+        var lab = MemberLab.Founded(Nodes, groups, HeartbeatTicks);
         foreach (var some in Enumerable.Range(0, groups).GroupBy(group => group % HeartbeatTicks))
         {
-            cluster.Elect([.. some.Select(group => (leaderOf(group), group))]);
-            cluster.Tick();
+            foreach (var group in some)
+            {
+                lab.Elect(leaderOf(group), group);
+            }
+
+            lab.Tick();
         }
 
-        while (cluster.Requests != 0)
+        while (lab.Requests != 0)
         {
-            cluster.Requests = 0;
-            cluster.Tick();
+            lab.Requests = 0;
+            lab.Tick();
         }
 
-        (cluster.Requests, cluster.Messages) = (0, 0);
+        (lab.Requests, lab.Messages) = (0, 0);
         for (var tick = 0; tick < Intervals * HeartbeatTicks; tick++)
         {
-            cluster.Tick();
+            lab.Tick();
         }
 
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{groups} groups: {cluster.Requests / (double)Intervals} requests and {cluster.Messages / (double)Intervals} "
-                + "messages an interval"
+            $"{groups} groups: {lab.Requests / (double)Intervals} requests and {lab.Messages / (double)Intervals} " + "messages an interval"
         );
-        return cluster;
+        return lab;
     }
 }

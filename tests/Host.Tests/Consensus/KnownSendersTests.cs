@@ -1,51 +1,50 @@
 using Microsoft.Extensions.Time.Testing;
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Host.Control.Members;
+using Wetware.Host.Tests.Hosting;
+using Wetware.Protocol.Members;
+using Wetware.Raft;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Consensus;
 
+[Simulated]
 public sealed class KnownSendersTests
 {
+    private static readonly NodeId s_newLeader = new(98);
     private static readonly NodeId s_stranger = new(99);
 
-    /// <summary>All members that it knew were replaced. So no other member is in its directory.</summary>
+    /// <summary>The test plays the new leader, which is not in the member's directory.</summary>
     [Fact]
     public async Task A_member_that_was_away_follows_a_leader_that_joined_in_the_meantime()
     {
-        using var cluster = new MemoryCluster(3);
-        var leader = await cluster.LeaderAsync();
-        var away = cluster.Members.First(member => member.Id != leader.Id);
+        await using var cluster = await TestCluster.StartAsync(3, cancellationToken: TestContext.Current.CancellationToken);
+        var away = cluster.Nodes[2];
         var time = new FakeTimeProvider();
-        var known = new KnownSenders(away.Loop, time);
-        cluster.Cut(away.Id);
-        await UntilAsync(away, isLed: false);
-        Assert.False(known.Accepts(MemoryCluster.Group, s_stranger));
-        Assert.False(known.Accepts(MemoryCluster.Group, leader.Id));
-
+        var known = new KnownSenders(away.Consensus.Loop, time);
+        cluster.Partition(away);
+        await UntilLedByAsync(away, NodeId.None);
         for (var waited = TimeSpan.Zero; waited <= KnownSenders.Patience; waited += TimeSpan.FromSeconds(1))
         {
+            Assert.False(known.Accepts(GroupInfo.First, s_newLeader));
             time.Advance(TimeSpan.FromSeconds(1));
-            _ = known.Accepts(MemoryCluster.Group, leader.Id);
         }
 
-        Assert.True(known.Accepts(MemoryCluster.Group, leader.Id));
-        cluster.Heal(away.Id);
-        await UntilAsync(away, isLed: true);
-        Assert.True(known.Accepts(MemoryCluster.Group, away.Group.Status.Leader));
-        Assert.False(known.Accepts(MemoryCluster.Group, s_stranger));
-    }
-
-    private static async Task UntilAsync(MemoryCluster.Member member, bool isLed)
-    {
-        while (true)
+        Assert.True(known.Accepts(GroupInfo.First, s_newLeader));
+        var heartbeat = new Message
         {
-            var changed = member.Group.Changed;
-            if (member.Group.Status.Leader != NodeId.None == isLed)
-            {
-                return;
-            }
-
-            await changed.WaitAsync(MemoryCluster.Patience, TestContext.Current.CancellationToken);
-        }
+            Type = MessageType.MsgHeartbeat,
+            From = s_newLeader,
+            To = away.Groups[0].Node,
+            Term = new(away.Groups[0].Term.Value + 1),
+        };
+        Assert.True(away.Consensus.Loop.Post(RaftEvent.Of(GroupInfo.First, heartbeat)));
+        await UntilLedByAsync(away, s_newLeader);
+        Assert.True(known.Accepts(GroupInfo.First, s_newLeader));
+        Assert.False(known.Accepts(GroupInfo.First, s_stranger));
     }
+
+    private static Task UntilLedByAsync(WetwareNode node, NodeId leader) =>
+        node.UntilGroupsAsync(() => Task.FromResult(node.Groups[0].Leader == leader));
 }

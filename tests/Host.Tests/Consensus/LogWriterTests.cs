@@ -81,7 +81,7 @@ public sealed class LogWriterTests : ILogScheduler, IDisposable
                 Commit = new(2),
             }
         );
-        var job = new AppendJob { Group = new LockstepCluster(1, groups: 1, heartbeatTicks: 1).GroupsOf(0)[0] };
+        var job = new AppendJob { Group = MemberLab.Founded(1)[0].Group };
         node.Ready(job.Ready);
         _writer.Append(job);
         _log.Commit();

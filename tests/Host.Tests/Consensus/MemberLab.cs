@@ -16,7 +16,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Tests.Consensus;
 
 /// <summary>
-/// A group whose machines come and go. They tick together, without threads. The group must be able to commit after every step.
+/// Machines with Raft groups, which tick together without threads, so that a test can count their ticks and requests exactly. Only the
+/// first group changes its members. Whatever names no group refers to that one.
 /// </summary>
 internal sealed class MemberLab
 {
@@ -45,6 +46,28 @@ internal sealed class MemberLab
 
     public IReadOnlyList<NodeId> Learners => Leader.Raft.ConfState.Learners;
 
+    /// <summary>The number of requests between machines since the counter was last set.</summary>
+    public long Requests { get; set; }
+
+    /// <summary>The number of Raft messages in these requests.</summary>
+    public long Messages { get; set; }
+
+    private int GroupCount { get; init; } = 1;
+
+    private int HeartbeatTicks { get; init; } = 1;
+
+    /// <summary>The machines, in the order of their starts.</summary>
+    public Machine this[int machine] => _machines[machine];
+
+    /// <summary>Starts machines that vote in all groups from the beginning. No group has a leader yet.</summary>
+    public static MemberLab Founded(int size, int groups = 1, int heartbeatTicks = 1)
+    {
+        var lab = new MemberLab { GroupCount = groups, HeartbeatTicks = heartbeatTicks };
+        MemberInfo[] founders = [.. Enumerable.Range(0, size).Select(_ => lab.NewMember())];
+        lab._machines.AddRange(founders.Select(info => new Machine(lab, info, clock: 0, founders)));
+        return lab;
+    }
+
     /// <summary>Starts a group of some members, and waits until it has all its voters.</summary>
     public static MemberLab Grown(int size)
     {
@@ -69,12 +92,8 @@ internal sealed class MemberLab
     /// <param name="clock">The initial time of its clock.</param>
     public NodeId Start(string zone = "", NodeId former = default, int port = 0, ulong clock = 0)
     {
-        var number = (ulong)_machines.Count + 1;
-        var peer = former == NodeId.None ? PeerId.FromPublicKey(BitConverter.GetBytes(number)) : Find(former).Info.Peer;
-        Assert.True(Multiaddr.TryParse($"/ip4/10.0.0.1/tcp/{(port == 0 ? 1000 + (int)number : port)}", out var address));
-        var info = new MemberInfo(MemberInfo.NodeOf(peer, number), peer, [address], Votes: true);
-        _zones[info.Node] = zone;
-        _machines.Add(new Machine(this, info, clock, isFounder: number == 1));
+        var info = NewMember(zone, former, port);
+        _machines.Add(new Machine(this, info, clock, founders: _machines.Count == 0 ? [info] : []));
         return info.Node;
     }
 
@@ -89,14 +108,17 @@ internal sealed class MemberLab
 
     /// <summary>Proposes a command to the leader.</summary>
     /// <returns>Why it refused the command; null if it took it.</returns>
-    public string? WhyRefused()
+    public string? WhyRefused() => Propose() is { IsDone: true, Outcome: { Kind: OutcomeKind.Refused } refused } ? refused.Reason : null;
+
+    /// <summary>Proposes a command to the leader. No other machine gets a turn.</summary>
+    public Proposal Propose()
     {
         var payload = new byte[EntryHeader.Bytes + sizeof(ulong)];
         var header = new EntryHeader(2, ++_asked);
         header.Write(payload);
         var proposal = new Proposal(payload, header, long.MaxValue);
         Leader.Turn([new RaftEvent(RaftEventKind.Proposal, s_group) { Subject = proposal }], isTick: false);
-        return proposal is { IsDone: true, Outcome: { Kind: OutcomeKind.Refused } refused } ? refused.Reason : null;
+        return proposal;
     }
 
     /// <summary>Ticks until a condition is true.</summary>
@@ -158,10 +180,75 @@ internal sealed class MemberLab
         }
     }
 
+    /// <summary>Makes a machine the leader of a group.</summary>
+    public void Elect(int machine, int group = 0)
+    {
+        this[machine].Cores[group].Campaign();
+        Deliver(machine, []);
+        Assert.Equal(machine, LeaderOf(group));
+    }
+
+    /// <summary>The machine that leads a group.</summary>
+    public int LeaderOf(int group) => _machines.FindIndex(machine => machine.Cores[group].SoftState.Role == Role.Leader);
+
+    /// <summary>Proposes a command directly to the leader's core, and handles all resulting events without a tick.</summary>
+    public void Submit(int group = 0)
+    {
+        Assert.Equal(StepResult.Ok, this[LeaderOf(group)].Cores[group].Propose(new byte[100]));
+        Deliver(LeaderOf(group), []);
+    }
+
+    /// <summary>Submits a command, which all machines must apply without a tick.</summary>
+    public void Replicate(int group = 0)
+    {
+        Submit(group);
+        Assert.All(_machines, machine => Assert.Equal(this[LeaderOf(group)].Cores[group].LastIndex, machine.Cores[group].Applied));
+    }
+
+    /// <summary>Gives a machine a turn for each event and one more, before any other has one. Then handles all resulting events.</summary>
+    public void Deliver(int machine, IEnumerable<RaftEvent> events)
+    {
+        foreach (var happened in events)
+        {
+            this[machine].Turn([happened], isTick: false);
+        }
+
+        this[machine].Turn([], isTick: false);
+        Settle();
+    }
+
+    /// <summary>Ticks every running machine, and handles all resulting events.</summary>
+    public void Tick()
+    {
+        Now += TickMilliseconds;
+        foreach (var machine in _machines.Where(machine => machine.IsUp).ToArray())
+        {
+            // Nodes do this if they are not members, or have no leader.
+            if (!machine.Raft.ConfState.Contains(machine.Id) || machine.Raft.SoftState.Leader == NodeId.None)
+            {
+                _machines.ForEach(other => other.Arrived.Enqueue([new RaftEvent(RaftEventKind.Join, s_group) { Subject = machine.Info }]));
+            }
+
+            machine.Turn([], isTick: true);
+        }
+
+        Settle();
+    }
+
     public string ZoneOf(NodeId node) => _zones[node];
 
     public int PortOf(NodeId node) =>
         int.Parse(Find(node).Info.Addresses[0].ToString().Split('/')[4], System.Globalization.CultureInfo.InvariantCulture);
+
+    private MemberInfo NewMember(string zone = "", NodeId former = default, int port = 0)
+    {
+        var number = (ulong)_zones.Count + 1;
+        var peer = former == NodeId.None ? PeerId.FromPublicKey(BitConverter.GetBytes(number)) : Find(former).Info.Peer;
+        Assert.True(Multiaddr.TryParse($"/ip4/10.0.0.1/tcp/{(port == 0 ? 1000 + (int)number : port)}", out var address));
+        var info = new MemberInfo(MemberInfo.NodeOf(peer, number), peer, [address], Votes: true);
+        _zones.Add(info.Node, zone);
+        return info;
+    }
 
     private Machine Find(NodeId node) => _machines.First(machine => machine.Id == node);
 
@@ -181,20 +268,9 @@ internal sealed class MemberLab
             )
         );
 
-    private void Tick()
+    /// <summary>Lets the machines exchange messages until none is left. No time passes.</summary>
+    private void Settle()
     {
-        Now += TickMilliseconds;
-        foreach (var machine in _machines.Where(machine => machine.IsUp).ToArray())
-        {
-            // Nodes do this if they are not members, or have no leader.
-            if (!machine.Raft.ConfState.Contains(machine.Id) || machine.Raft.SoftState.Leader == NodeId.None)
-            {
-                _machines.ForEach(other => other.Arrived.Enqueue([new RaftEvent(RaftEventKind.Join, s_group) { Subject = machine.Info }]));
-            }
-
-            machine.Turn([], isTick: true);
-        }
-
         while (_machines.Find(machine => machine.Arrived.Count > 0) is { } busy)
         {
             var arrived = busy.Arrived.Dequeue();
@@ -208,39 +284,47 @@ internal sealed class MemberLab
     internal sealed class Machine : IMessageTransport
     {
         private readonly MemberLab _lab;
-        private readonly RaftGroups _groups = new();
         private readonly MemoryLogs _logs = new();
         private readonly PeerQueues _queues;
 
-        public Machine(MemberLab lab, MemberInfo info, ulong clock, bool isFounder)
+        /// <summary>Without founders, the machine starts with empty logs, and must join.</summary>
+        public Machine(MemberLab lab, MemberInfo info, ulong clock, MemberInfo[] founders)
         {
             (_lab, Info, _queues) = (lab, info, new PeerQueues(this));
-            var (state, founders) = (new ArrayBufferWriter<byte>(), new MemberDirectory());
-            founders.Set(info);
-            founders.Save(state);
-            State.Capture().WriteTo(state);
-            var metadata = new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters(info.Node));
-            var snapshot = isFounder ? new Snapshot(metadata, state.WrittenMemory) : null;
-            Raft = new RawNode(
-                new RaftConfig
-                {
-                    Id = info.Node,
-                    Storage = _logs.Begin(s_group, snapshot),
-                    Seed = info.Node.Value,
-                    AsyncStorageWrites = true,
-                    ElectionTicks = ElectionTicks,
-                    Applied = isFounder ? new LogIndex(1) : default,
-                }
-            );
-            var policy = Policy with { ZoneOf = member => lab._zones[member.Node] };
-            var settings = new GroupSettings(1000, 1000, ReadsFrom: 0) { Members = policy, TimeAtZero = clock };
-            Group = new RaftGroup(s_group, Raft, State, new MemberDirectory(), _queues, _logs, settings, NullLogger.Instance);
-            if (snapshot is not null)
+            var snapshot = founders.Length > 0 ? FirstSnapshot(founders) : null;
+            var settings = new GroupSettings(1000, 1000, ReadsFrom: 0)
             {
-                Group.Start(snapshot, new BytesInMemory(snapshot.Data));
-            }
+                Members = Policy with { ZoneOf = member => lab._zones[member.Node] },
+                TimeAtZero = clock,
+                IdleTickSpan = lab.HeartbeatTicks,
+            };
+            for (var i = 0; i < lab.GroupCount; i++)
+            {
+                var id = new GroupId((ulong)i + 1);
+                var core = new RawNode(
+                    new RaftConfig
+                    {
+                        Id = info.Node,
+                        Storage = _logs.Begin(id, snapshot),
+                        Seed = info.Node.Value ^ (ulong)i,
+                        AsyncStorageWrites = true,
+                        AlignHeartbeats = true,
+                        QuietCommits = true,
+                        ElectionTicks = ElectionTicks * lab.HeartbeatTicks,
+                        HeartbeatTicks = lab.HeartbeatTicks,
+                        Applied = snapshot?.Metadata.Index ?? default,
+                    }
+                );
+                var state = i == 0 ? State : new SumMachine();
+                var group = new RaftGroup(id, core, state, new MemberDirectory(), _queues, _logs, settings, NullLogger.Instance);
+                if (snapshot is not null)
+                {
+                    group.Start(snapshot, new BytesInMemory(snapshot.Data));
+                }
 
-            _groups.Add(Group);
+                Cores.Add(core);
+                Groups.Add(group);
+            }
         }
 
         public MemberInfo Info { get; }
@@ -249,29 +333,43 @@ internal sealed class MemberLab
 
         public bool IsUp { get; set; } = true;
 
+        /// <summary>Whether requests to it are lost without a notice to their sender.</summary>
+        public bool IsSilent { get; set; }
+
         public DiskFault Trouble
         {
             set => _logs.Trouble = value;
         }
 
-        public RawNode Raft { get; }
+        public RaftGroups Groups { get; } = new();
 
-        public RaftGroup Group { get; }
+        /// <summary>The Raft core of each group.</summary>
+        public List<RawNode> Cores { get; } = [];
+
+        public RawNode Raft => Cores[0];
+
+        public RaftGroup Group => Groups.All[0];
 
         public SumMachine State { get; } = new();
 
         public Queue<List<RaftEvent>> Arrived { get; } = new();
 
-        public void Turn(List<RaftEvent> arrived, bool isTick) => _groups.Turn(_logs, _queues, arrived, isTick, _lab.Now);
+        public void Turn(List<RaftEvent> arrived, bool isTick) => Groups.Turn(_logs, _queues, arrived, isTick, _lab.Now);
 
         SendOutcome IMessageTransport.Carry(MessageBatch batch)
         {
+            _lab.Requests++;
+            _lab.Messages += batch.Count;
             if (_lab._machines.Find(machine => machine.Id == batch.To) is not { IsUp: true } to)
             {
                 return SendOutcome.Lost;
             }
 
-            to.Arrived.Enqueue([.. batch.Messages]);
+            if (!to.IsSilent)
+            {
+                to.Arrived.Enqueue([.. batch.Messages]);
+            }
+
             return SendOutcome.Gone;
         }
 
@@ -281,6 +379,17 @@ internal sealed class MemberLab
             var other = _lab._machines.Find(machine => machine.Id == to);
             other?.Arrived.Enqueue([RaftEvent.Of(group, message)]);
             Arrived.Enqueue([new RaftEvent(RaftEventKind.SnapshotSent, group) { Node = to, HasFailed = other is not { IsUp: true } }]);
+        }
+
+        private static Snapshot FirstSnapshot(MemberInfo[] founders)
+        {
+            var directory = new MemberDirectory();
+            Array.ForEach(founders, directory.Set);
+            var state = new ArrayBufferWriter<byte>();
+            directory.Save(state);
+            new SumMachine().Capture().WriteTo(state);
+            var voters = ConfState.OfVoters([.. founders.Select(static founder => founder.Node)]);
+            return new Snapshot(new SnapshotMetadata(new LogIndex(1), new Term(1), voters), state.WrittenMemory);
         }
     }
 }

@@ -42,4 +42,22 @@ public sealed class PendingProposalsTests
 
         Assert.Equal(Protocol.OutcomeKind.Unknown, overwritten.Outcome.Kind);
     }
+
+    [Fact]
+    public void A_proposal_is_dropped_when_another_leader_commits_an_entry_at_its_index()
+    {
+        var lab = MemberLab.Grown(3);
+        var old = lab.Leader.Id;
+        var others = lab.Up.Where(node => node != old).ToList();
+        others.ForEach(lab.Stop);
+        var lost = lab.Propose();
+        lab.Stop(old);
+        others.ForEach(lab.Return);
+        lab.Write();
+        Assert.False(lost.IsDone);
+
+        lab.Return(old);
+        lab.Until(() => lost.IsDone, "an outcome");
+        Assert.Equal(Protocol.OutcomeKind.Dropped, lost.Outcome.Kind);
+    }
 }

@@ -1,100 +1,106 @@
-using System.Buffers.Binary;
+using System.Text;
 using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Reads;
+using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Consensus;
 
-public class RaftLoopTests
+/// <summary>What the Raft loop of a node tells its callers. A client would hide these outcomes behind its retries.</summary>
+[Simulated]
+public sealed class RaftLoopTests
 {
-    private static readonly TimeSpan s_patience = MemoryCluster.Patience;
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(120);
 
-    [Fact]
-    public async Task Every_committed_proposal_is_applied_once_on_every_replica()
-    {
-        using var cluster = new MemoryCluster(3);
-        var outcomes = await Task.WhenAll(Enumerable.Range(1, 500).Select(i => cluster.CommitAsync(Number(i))));
-
-        Assert.Equal(500, outcomes.Select(outcome => outcome.Index).Distinct().Count());
-        await Converged(cluster, 500 * 501 / 2);
-    }
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_isolated_leader_steps_down_and_reports_the_outcome_of_its_proposals()
     {
-        using var cluster = new MemoryCluster(3);
-        var old = await cluster.LeaderAsync();
-        await old.Loop.ProposeAsync(MemoryCluster.Group, Number(1), s_patience);
-        cluster.Cut(old.Id);
-        var lost = old.Loop.ProposeAsync(MemoryCluster.Group, Number(1000), s_patience);
-        var leader = await cluster.LeaderAsync(other: old.Id);
-        var kept = await leader.Loop.ProposeAsync(MemoryCluster.Group, Number(2), s_patience);
-        Assert.Equal(OutcomeKind.Committed, kept.Kind);
+        await using var cluster = await TestCluster.StartAsync(3, cancellationToken: Limit);
+        var old = await cluster.GetLeaderAsync(Limit);
+        cluster.Partition(old);
+        var lost = await PutAsync(old, "lost");
+        Assert.Equal((OutcomeKind.Unknown, "the leadership changed while the command was in progress"), (lost.Kind, lost.Reason));
+        Assert.Equal(OutcomeKind.Committed, (await PutAsync(await cluster.GetLeaderAsync(Limit), "kept")).Kind);
 
-        cluster.Heal(old.Id);
-        await Converged(cluster, 3);
-        // Another entry has its place in the log, so it was definitely dropped.
-        Assert.Equal(OutcomeKind.Dropped, (await lost.AsTask().WaitAsync(s_patience, TestContext.Current.CancellationToken)).Kind);
+        cluster.Heal();
+        Assert.NotNull(await old.Session.Keys.GetAsync("kept", Limit));
+        Assert.Null(await old.Session.Keys.GetAsync("lost", Limit));
     }
 
     [Fact]
     public async Task A_member_that_fell_behind_the_log_catches_up_from_a_snapshot()
     {
-        using var cluster = new MemoryCluster(3);
-        var leader = await cluster.LeaderAsync();
-        var slow = cluster.Members.First(member => member.Id != leader.Id);
-        cluster.Cut(slow.Id);
-        for (var i = 0; i < 300; i++)
+        await using var cluster = await TestCluster.StartAsync(
+            3,
+            static (options, _) => options with { SnapshotEntries = 16 },
+            null,
+            Limit
+        );
+        var slow = cluster.Nodes[2];
+        await cluster.KillAsync(slow);
+        var leader = await cluster.GetLeaderAsync(Limit);
+        var missed = (await PutAsync(leader, "missed")).Index;
+        var log = leader.Consensus.StoredLog.Group(GroupInfo.First);
+        await Eventually.TrueAsync(async () =>
         {
-            await cluster.CommitAsync(Number(1));
-        }
+            await PutAsync(leader, "filler");
+            return await leader.Consensus.Loop.CallAsync(GroupInfo.First, () => log.FirstIndex > missed);
+        });
 
-        cluster.Heal(slow.Id);
-        await Converged(cluster, 300);
+        slow = await cluster.RestartAsync(slow, Limit);
+        Assert.True(await slow.Consensus.Loop.ReadAsync(GroupInfo.First, s_patience, null) > missed);
+        Assert.NotNull(await slow.Session.Keys.GetAsync("missed", Limit));
     }
 
     [Fact]
     public async Task A_read_on_any_member_sees_every_write_that_ended_before_it_began()
     {
-        using var cluster = new MemoryCluster(3);
-        for (var i = 1; i <= 50; i++)
+        await using var cluster = await TestCluster.StartAsync(3, cancellationToken: Limit);
+        var leader = await cluster.GetLeaderAsync(Limit);
+        for (var i = 0; i < 50; i++)
         {
-            await cluster.CommitAsync(Number(1));
-            foreach (var member in cluster.Members)
-            {
-                ulong seen = 0;
-                await member.Loop.ReadAsync(MemoryCluster.Group, s_patience, () => seen = member.Machine.Digest);
-                Assert.Equal((ulong)i, seen);
-            }
+            var written = await PutAsync(leader, "key");
+            Assert.Equal(OutcomeKind.Committed, written.Kind);
+            var read = await Task.WhenAll(
+                cluster.Nodes.Select(static node => node.Consensus.Loop.ReadAsync(GroupInfo.First, s_patience, null))
+            );
+            Assert.All(read, index => Assert.True(index >= written.Index));
         }
     }
 
     [Fact]
     public async Task A_turn_that_fails_ends_the_events_that_it_has_not_reached()
     {
-        using var cluster = new MemoryCluster(1);
-        var (loop, read) = ((await cluster.LeaderAsync()).Loop, new LinearizableRead(long.MaxValue));
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Limit);
+        var loop = cluster.Nodes[0].Consensus.Loop;
+        var read = new LinearizableRead(long.MaxValue);
         loop.Post([
-            new RaftEvent(RaftEventKind.Call, MemoryCluster.Group) { Subject = (Action)(static () => throw new IOException("lost")) },
-            new RaftEvent(RaftEventKind.Read, MemoryCluster.Group) { Subject = read },
+            new RaftEvent(RaftEventKind.Call, GroupInfo.First) { Subject = (Action)(static () => throw new IOException("lost")) },
+            new RaftEvent(RaftEventKind.Read, GroupInfo.First) { Subject = read },
         ]);
-        await Assert.ThrowsAsync<IOException>(() => loop.Ended.WaitAsync(s_patience, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<IOException>(() => loop.Ended.WaitAsync(s_patience, Limit));
         Assert.IsType<WetwareException>(read.Done.Exception?.InnerException);
     }
 
     [Fact]
     public async Task A_turn_that_fails_while_the_loop_is_stopped_ends_its_reads()
     {
-        using var cluster = new MemoryCluster(1);
-        var (loop, stopping) = ((await cluster.LeaderAsync()).Loop, Task.CompletedTask);
-        var read = loop.ReadAsync(MemoryCluster.Group, s_patience, () =>
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Limit);
+        var loop = cluster.Nodes[0].Consensus.Loop;
+        var stopping = Task.CompletedTask;
+        var read = loop.ReadAsync(GroupInfo.First, s_patience, () =>
         {
             stopping = Task.Run(loop.Dispose);
             SpinWait.SpinUntil(() => loop.IsStopping, s_patience);
             throw new IOException("lost");
         });
-        await Assert.ThrowsAsync<IOException>(() => loop.Ended.WaitAsync(s_patience, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<IOException>(() => loop.Ended.WaitAsync(s_patience, Limit));
         await stopping;
         Assert.IsType<WetwareException>(read.Exception?.InnerException);
     }
@@ -102,47 +108,28 @@ public class RaftLoopTests
     [Fact]
     public async Task A_stopping_leader_transfers_its_leadership()
     {
-        using var cluster = new MemoryCluster(3);
-        var old = await cluster.LeaderAsync();
-        await old.Loop.ProposeAsync(MemoryCluster.Group, Number(1), s_patience);
-        await old.Loop.TransferLeadershipAsync(s_patience);
+        await using var cluster = await TestCluster.StartAsync(3, cancellationToken: Limit);
+        var old = await cluster.GetLeaderAsync(Limit);
+        await old.Consensus.Loop.TransferLeadershipAsync(s_patience);
 
-        Assert.False(old.Group.Status.IsLeader);
-        var next = await cluster.LeaderAsync(other: old.Id);
-        Assert.Equal(OutcomeKind.Committed, (await next.Loop.ProposeAsync(MemoryCluster.Group, Number(2), s_patience)).Kind);
+        Assert.False(old.Groups[0].IsLeader);
+        var next = await cluster.GetLeaderAsync(Limit);
+        Assert.NotSame(old, next);
+        Assert.Equal(OutcomeKind.Committed, (await PutAsync(next, "key")).Kind);
     }
 
     [Fact]
     public async Task A_follower_drops_a_proposal_and_says_why()
     {
-        using var cluster = new MemoryCluster(3);
-        var leader = await cluster.LeaderAsync();
-        var follower = cluster.Members.First(member => member.Id != leader.Id);
-        var outcome = await follower.Loop.ProposeAsync(MemoryCluster.Group, Number(1), s_patience);
+        await using var cluster = await TestCluster.StartAsync(3, cancellationToken: Limit);
+        var leader = await cluster.GetLeaderAsync(Limit);
+        var outcome = await PutAsync(cluster.Nodes.First(node => node != leader), "key");
         Assert.Equal((OutcomeKind.Dropped, "this node does not lead"), (outcome.Kind, outcome.Reason));
     }
 
-    private static byte[] Number(int value)
+    private static Task<Outcome> PutAsync(WetwareNode node, string key)
     {
-        var bytes = new byte[8];
-        BinaryPrimitives.WriteInt64LittleEndian(bytes, value);
-        return bytes;
-    }
-
-    private static async Task Converged(MemoryCluster cluster, ulong sum)
-    {
-        foreach (var member in cluster.Members)
-        {
-            while (true)
-            {
-                var change = member.Group.Changed;
-                if (member.Group.Status.Digest == sum)
-                {
-                    break;
-                }
-
-                await change.WaitAsync(s_patience, TestContext.Current.CancellationToken);
-            }
-        }
+        var command = QueueCommand.Transact(QueueOperation.Put(Encoding.UTF8.GetBytes(key), default));
+        return node.Consensus.Loop.ProposeAsync(GroupInfo.First, GroupCalls.Encode(command), s_patience).AsTask();
     }
 }

@@ -14,19 +14,19 @@ public sealed class StarvedLeaderTests
     [InlineData(ElectionTicks - 1, new[] { 0 }, new[] { 0 })]
     public void It_hands_all_groups_to_a_voter_that_is_well_within_two_election_timeouts(int ticks, int[] starved, int[] leaders)
     {
-        var cluster = new LockstepCluster(nodes: 3, groups: 2, heartbeatTicks: 1);
-        cluster.Elect(0, 0);
-        cluster.Elect(0, 1);
+        var lab = MemberLab.Founded(3, groups: 2);
+        lab.Elect(0, 0);
+        lab.Elect(0, 1);
         for (var tick = 1; tick <= ticks; tick++)
         {
-            Array.ForEach(starved, node => cluster.ReportStarvation(node, tick * s_tick));
-            cluster.Tick();
+            Array.ForEach(starved, node => lab[node].Groups.ReportStarvation(tick * s_tick));
+            lab.Tick();
         }
 
         for (var group = 0; group < 2; group++)
         {
-            Assert.Contains(cluster.LeaderOf(group), leaders);
-            cluster.Propose(cluster.LeaderOf(group), group);
+            Assert.Contains(lab.LeaderOf(group), leaders);
+            lab.Replicate(group);
         }
     }
 }

@@ -1,9 +1,16 @@
 using Wetware.Host.Consensus;
+using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Consensus;
 
-/// <summary>The guarantees for a loop's turns, independently of the thread that runs them.</summary>
+/// <summary>
+/// The guarantees for a loop's turns, independently of the thread that runs them. Not simulated, because the simulator runs only one thread
+/// at a time.
+/// </summary>
 public sealed class TurnsTests
 {
     private const int Posters = 6;
@@ -15,8 +22,8 @@ public sealed class TurnsTests
     [Fact]
     public async Task Turns_never_overlap_and_events_of_one_thread_keep_their_order()
     {
-        using var cluster = new MemoryCluster(1);
-        var leader = await cluster.LeaderAsync();
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Limit);
+        var loop = cluster.Nodes[0].Consensus.Loop;
         var (inside, overlaps, disorder, taken) = (0, 0, 0, 0);
         var last = new int[Posters];
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -42,9 +49,7 @@ public sealed class TurnsTests
                         {
                             var each = number;
                             Assert.True(
-                                leader.Loop.Post(
-                                    new RaftEvent(RaftEventKind.Call, MemoryCluster.Group) { Subject = () => Take(poster, each) }
-                                )
+                                loop.Post(new RaftEvent(RaftEventKind.Call, GroupInfo.First) { Subject = () => Take(poster, each) })
                             );
                         }
                     },
@@ -60,15 +65,25 @@ public sealed class TurnsTests
     }
 
     [Fact]
+    public async Task Concurrent_proposals_each_get_the_outcome_of_their_own_entry()
+    {
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Limit);
+        var loop = cluster.Nodes[0].Consensus.Loop;
+        var outcomes = await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => ProposeAsync(loop).AsTask()));
+        Assert.All(outcomes, static outcome => Assert.Equal(OutcomeKind.Committed, outcome.Kind));
+        Assert.Distinct(outcomes.Select(static outcome => outcome.Index));
+    }
+
+    [Fact]
     public async Task A_caller_that_blocks_after_a_proposal_does_not_block_the_loop()
     {
-        using var cluster = new MemoryCluster(3);
-        var leader = await cluster.LeaderAsync();
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Limit);
+        var loop = cluster.Nodes[0].Consensus.Loop;
         using var free = new ManualResetEventSlim();
         var isBlocking = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         async Task BlockAfterAsync()
         {
-            await cluster.CommitAsync(new byte[8]).ConfigureAwait(false);
+            await ProposeAsync(loop).ConfigureAwait(false);
             isBlocking.SetResult();
             Assert.True(free.Wait(s_patience, Limit));
         }
@@ -77,7 +92,7 @@ public sealed class TurnsTests
         await isBlocking.Task.WaitAsync(s_patience, Limit);
         for (var i = 0; i < 100; i++)
         {
-            await cluster.CommitAsync(new byte[8]).WaitAsync(s_patience, Limit);
+            Assert.Equal(OutcomeKind.Committed, (await ProposeAsync(loop).AsTask().WaitAsync(s_patience, Limit)).Kind);
         }
 
         free.Set();
@@ -87,20 +102,23 @@ public sealed class TurnsTests
     [Fact]
     public async Task A_loop_can_be_stopped_by_a_caller_that_waited_for_it()
     {
-        using var cluster = new MemoryCluster(1);
-        var leader = await cluster.LeaderAsync();
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Limit);
+        var loop = cluster.Nodes[0].Consensus.Loop;
         async Task EndAsync()
         {
             for (var i = 0; i < 20; i++)
             {
-                await leader.Loop.ProposeAsync(MemoryCluster.Group, new byte[8], s_patience).ConfigureAwait(false);
+                await ProposeAsync(loop).ConfigureAwait(false);
             }
 
-            leader.Loop.Dispose();
+            loop.Dispose();
         }
 
         await Task.Run(EndAsync, Limit).WaitAsync(s_patience, Limit);
-        Assert.Equal(OutcomeKind.Dropped, (await leader.Loop.ProposeAsync(MemoryCluster.Group, new byte[8], s_patience)).Kind);
-        await leader.Loop.Ended.WaitAsync(s_patience, Limit);
+        Assert.Equal(OutcomeKind.Dropped, (await ProposeAsync(loop)).Kind);
+        await loop.Ended.WaitAsync(s_patience, Limit);
     }
+
+    private static ValueTask<Outcome> ProposeAsync(RaftLoop loop) =>
+        loop.ProposeAsync(GroupInfo.First, GroupCalls.Encode(QueueCommand.Tick), s_patience);
 }
