@@ -19,6 +19,7 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
 
     private readonly StateBuilder _builder = new(state);
     private readonly List<(IndexRange Range, IndexPart Part)> _parts = [];
+    private readonly (RecordLocation Record, bool HasHeaders)[] _places = new (RecordLocation, bool)[MessagePage.Length];
 
     /// <summary>The first offset of the queue that is being read; the largest number before its first message.</summary>
     private ulong _first;
@@ -144,18 +145,18 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
         for (var done = 0; done < count; )
         {
             var messages = queue.Index.Add(before.Offset + 1 + (uint)done, count - done, out var slot);
-            foreach (ref var message in messages)
+            var places = _places.AsSpan(0, messages.Length);
+            for (var i = 0; i < messages.Length; i++)
             {
-                var (hash, place, hasHeaders) = format.ReadFollowing(rest);
-                message.Payload = payloads.Add(place, hasHeaders);
-                message.PayloadHash = hash;
+                ref var message = ref messages[i];
+                (message.PayloadHash, places[i].Record, places[i].HasHeaders) = format.ReadFollowing(rest);
                 message.Priority = before.Priority;
                 message.State = MessageState.Ready;
                 message.SortKey = ++order;
-                queue.Bytes += place.Length;
                 rest = rest[SavedMessageFormat.BytesMin..];
             }
 
+            queue.Bytes += payloads.AddConsecutive(places, messages);
             state.Messages.SealPlain(slot, messages);
             done += messages.Length;
         }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Storage;
 
@@ -10,6 +11,8 @@ internal sealed class PayloadLoader(QueueState state)
     /// <summary>More than the parts of the most messages and keys take.</summary>
     private const ulong IndexBytesMax =
         ((ulong)Limits.SlotsMax * 2 * SavedMessageFormat.BytesMax) + ((ulong)QueueLimits.KeyValuesMax * 2 * QueueLimits.KeyNameBytesMax);
+
+    private const string OutsideChunk = "the snapshot contains a payload outside its chunk";
 
     private readonly Dictionary<uint, Chunk> _chunks = [];
     private Chunk? _previous;
@@ -61,7 +64,7 @@ internal sealed class PayloadLoader(QueueState state)
                 && place.Start < Limits.PayloadChunkBytes
                 && place.Start % PayloadRecord.Alignment == 0
                 && Math.Max(place.Start, chunk.Live) + bytes <= chunk.Used,
-            "the snapshot contains a payload outside its chunk"
+            OutsideChunk
         );
         if (_previous != chunk)
         {
@@ -69,7 +72,48 @@ internal sealed class PayloadLoader(QueueState state)
             _previous = chunk;
         }
 
-        return state.Payloads.Claim(chunk, (int)place.Start, (int)place.Length, hasHeaders);
+        state.Payloads.Claim(chunk, bytes, (int)place.Length);
+        return new(chunk.Number, (int)place.Start, (int)place.Length, hasHeaders);
+    }
+
+    /// <summary>
+    /// Adds the payloads of messages whose records directly follow the previously added record. It has the effect of an <see cref="Add"/>
+    /// for each, but counts the records of a chunk in one step.
+    /// </summary>
+    /// <returns>The bytes of all these payloads.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public ulong AddConsecutive(ReadOnlySpan<(RecordLocation Record, bool HasHeaders)> places, Span<Message> messages)
+    {
+        var payloadBytes = 0UL;
+        if (places[0].Record.Chunk == 0)
+        {
+            for (var i = 0; i < places.Length; i++)
+            {
+                messages[i].Payload = Add(places[i].Record, places[i].HasHeaders);
+                payloadBytes += places[i].Record.Length;
+            }
+
+            return payloadBytes;
+        }
+
+        var chunk = _previous;
+        Core.Invariant.Check(chunk is not null);
+        var recordBytes = 0L;
+        for (var i = 0; i < places.Length; i++)
+        {
+            var (record, hasHeaders) = places[i];
+            SnapshotReader.Require(
+                record is { Length: > 0 and <= QueueLimits.StoredBytesMax, Start: < Limits.PayloadChunkBytes },
+                OutsideChunk
+            );
+            messages[i].Payload = new(chunk.Number, (int)record.Start, (int)record.Length, hasHeaders);
+            recordBytes += PayloadRecord.Bytes((int)record.Length);
+            payloadBytes += record.Length;
+        }
+
+        SnapshotReader.Require(Math.Max(places[0].Record.Start, chunk.Live) + recordBytes <= chunk.Used, OutsideChunk);
+        state.Payloads.Claim(chunk, (int)recordBytes, (int)payloadBytes);
+        return payloadBytes;
     }
 
     /// <summary>Called after the last message. Verifies the payloads of a small state, and copies them to memory if they fit.</summary>

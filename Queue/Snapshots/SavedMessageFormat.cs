@@ -112,6 +112,7 @@ internal struct SavedMessageFormat
     }
 
     /// <summary>Reads one of the messages that <see cref="CountFollowing"/> has counted, from its <see cref="BytesMin"/> bytes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public (uint PayloadHash, RecordLocation Place, bool HasHeaders) ReadFollowing(ReadOnlySpan<byte> field)
     {
         _offset++;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
 
 namespace Wetware.Queue.Storage;
@@ -15,6 +16,7 @@ internal readonly struct PayloadLocation
     /// <param name="start">The position of the record in the chunk, a multiple of <see cref="PayloadRecord.Alignment"/>.</param>
     /// <param name="length">Bytes of the payload, at least one.</param>
     /// <param name="hasHeaders">Whether it starts with headers.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public PayloadLocation(int chunk, int start, int length, bool hasHeaders)
     {
         var unit = (uint)start / PayloadRecord.Alignment;

@@ -106,12 +106,11 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         return chunk;
     }
 
-    /// <summary>Adds a payload whose record is in a chunk from <see cref="AddChunk"/>.</summary>
-    public PayloadLocation Claim(Chunk chunk, int start, int length, bool hasHeaders)
+    /// <summary>Counts records of a chunk from <see cref="AddChunk"/> as in use. Their bytes include headers and padding.</summary>
+    public void Claim(Chunk chunk, int recordBytes, int payloadBytes)
     {
-        Invariant.Check(start + PayloadRecord.Bytes(length) <= chunk.Used);
-        Count(chunk, PayloadRecord.Bytes(length), length);
-        return new PayloadLocation(chunk.Number, start, length, hasHeaders);
+        Invariant.Check(payloadBytes < recordBytes && chunk.Live + recordBytes <= chunk.Used);
+        Count(chunk, recordBytes, payloadBytes);
     }
 
     /// <summary>Adds a payload whose record is in the attached snapshot, after the records that were added before.</summary>
