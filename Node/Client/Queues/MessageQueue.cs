@@ -98,7 +98,7 @@ public sealed class MessageQueue : IMessageQueue
         ReadOnlyMemory<byte> payload,
         PublishOptions options = default,
         CancellationToken cancellationToken = default
-    ) => Publishing.SendAsync(this, payload, owner: null, options, cancellationToken);
+    ) => SendAsync(payload, owner: null, options, cancellationToken);
 
     /// <summary>Publishes a copy of some bytes, such as those on the stack. The caller can reuse them at once.</summary>
     /// <param name="payload">At most 8 MiB.</param>
@@ -122,7 +122,7 @@ public sealed class MessageQueue : IMessageQueue
     )
     {
         var copy = PooledBuffer.Rent();
-        return Publishing.SendAsync(this, copy.Set(payload), copy, options, cancellationToken);
+        return SendAsync(copy.Set(payload), copy, options, cancellationToken);
     }
 
     /// <summary>Publishes several messages in their order, with one command. Either all are published or none.</summary>
@@ -146,7 +146,7 @@ public sealed class MessageQueue : IMessageQueue
                 ? throw new ArgumentException("there are fewer results than payloads", nameof(results))
             : options.Key is not null
                 ? throw new ArgumentException("the messages would be duplicates of the first; use a transaction", nameof(options))
-            : Publishing.SendAsync(this, payloads, results, options, cancellationToken);
+            : Publishing.SendBatchAsync(this, payloads, results, options, cancellationToken);
     }
 
     /// <summary>The queue's counts.</summary>
@@ -484,6 +484,78 @@ public sealed class MessageQueue : IMessageQueue
         {
             await source.EndLoopAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Fills a pooled command with one message, and submits it.</summary>
+    /// <param name="payload">The payload.</param>
+    /// <param name="owner">The pooled buffer with the payload, which this method takes over; null if the payload is the caller's.</param>
+    /// <param name="options">The options of the message.</param>
+    /// <param name="stop">Stops waiting.</param>
+    internal ValueTask<PublishResult> SendAsync(
+        ReadOnlyMemory<byte> payload,
+        PooledBuffer? owner,
+        in PublishOptions options,
+        CancellationToken stop
+    )
+    {
+        if (options.IdempotencyKey is not null)
+        {
+            return Publishing.SendOnceAsync(this, payload, options, stop);
+        }
+
+        try
+        {
+            var binding = _binding;
+            var command = PooledCommand.Of(QueueFailures.Publish(binding, payload, options), isStable: owner is not null);
+            return SubmitAsync(binding, command, owner, results: default, stop);
+        }
+        catch (Exception invalid) when (invalid is WetwareException or ArgumentException)
+        {
+            return ValueTask.FromException<PublishResult>(invalid);
+        }
+    }
+
+    /// <summary>Submits a transaction of messages. Then returns the command and the payload's buffer to their pools.</summary>
+    /// <returns>The result of the last message.</returns>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    internal async ValueTask<PublishResult> SubmitAsync(
+        QueueBinding binding,
+        PooledCommand command,
+        PooledBuffer? owner,
+        Memory<PublishResult> results,
+        CancellationToken stop
+    )
+    {
+        // A queue id from the cache is tried without a lookup: the publish itself confirms it, which saves a read.
+        var isCached = IsUnconfirmed;
+        QueueStatus? status;
+        try
+        {
+            status =
+                isCached || (binding == _binding && !binding.Commands.Session.HasEnded)
+                    ? await binding.Commands.SenderOf(command.Group).ExecuteAsync(command, stop).ConfigureAwait(false)
+                    : null;
+        }
+        catch (WetwareException failure) when (Publishing.IsStale(failure, isCached))
+        {
+            status = null;
+        }
+
+        if (status != QueueStatus.Ok)
+        {
+            command = await Publishing.RedirectAsync(binding, command, status, isCached, stop).ConfigureAwait(false);
+        }
+
+        Confirm();
+        for (var i = 0; !results.IsEmpty && i < command.Outcomes.Length; i++)
+        {
+            results.Span[i] = PublishResult.Of(command.Outcomes[i]);
+        }
+
+        var last = PublishResult.Of(command.Outcomes[^1]);
+        command.Return();
+        owner?.Return();
+        return last;
     }
 
     /// <summary>Returns the queue in the current incarnation of the cluster.</summary>

@@ -33,7 +33,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
     {
         var payload = PooledBuffer.Rent();
         _serializer.Serialize(value, payload);
-        return Publishing.SendAsync(Messages, payload.Written, payload, options, cancellationToken);
+        return Messages.SendAsync(payload.Written, payload, options, cancellationToken);
     }
 
     /// <summary>Publishes several values in their order, with one command. Either all are published or none.</summary>

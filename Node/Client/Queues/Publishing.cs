@@ -6,43 +6,14 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Publishes messages with pooled commands. If the cluster was restored meanwhile, it finds the queue again.</summary>
+/// <summary>
+/// The publishes that need more than one plain command: batches, those with an idempotency key, and those whose queue must be found again.
+/// </summary>
 internal static class Publishing
 {
-    /// <summary>Publishes one message.</summary>
-    /// <param name="queue">The queue.</param>
-    /// <param name="payload">The payload.</param>
-    /// <param name="owner">The buffer with the payload, whose ownership passes; null if the payload is the caller's.</param>
-    /// <param name="options">The options of the message.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    public static ValueTask<PublishResult> SendAsync(
-        MessageQueue queue,
-        ReadOnlyMemory<byte> payload,
-        PooledBuffer? owner,
-        in PublishOptions options,
-        CancellationToken cancellationToken
-    )
-    {
-        if (options.IdempotencyKey is not null)
-        {
-            return SendOnceAsync(queue, payload, options, cancellationToken);
-        }
-
-        try
-        {
-            var binding = queue.Binding;
-            var command = PooledCommand.Of(QueueFailures.Publish(binding, payload, options), isStable: owner is not null);
-            return SendAsync(binding, command, owner, results: default, cancellationToken);
-        }
-        catch (Exception invalid) when (invalid is WetwareException or ArgumentException)
-        {
-            return ValueTask.FromException<PublishResult>(invalid);
-        }
-    }
-
     /// <summary>Publishes several messages in one transaction.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
-    public static async ValueTask SendAsync(
+    public static async ValueTask SendBatchAsync(
         MessageQueue queue,
         IReadOnlyList<ReadOnlyMemory<byte>> payloads,
         Memory<PublishResult> results,
@@ -73,60 +44,66 @@ internal static class Publishing
             command.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id) with { IsRequired = results.IsEmpty });
         }
 
-        var last = await SendAsync(binding, command, owner: null, results, cancellationToken).ConfigureAwait(false);
+        var last = await queue.SubmitAsync(binding, command, owner: null, results, cancellationToken).ConfigureAwait(false);
         if (results.IsEmpty && last.Outcome == PublishOutcome.LimitReached)
         {
             throw QueueFailures.LeftOut(queue.Name);
         }
     }
 
-    /// <summary>Submits a transaction of messages. Then returns the command and the payload's buffer to their pools.</summary>
-    /// <returns>The result of the last message.</returns>
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    private static async ValueTask<PublishResult> SendAsync(
+    /// <summary>Whether a publish failed without any effect because the id of its queue is outdated.</summary>
+    /// <param name="failure">The failure of the publish.</param>
+    /// <param name="isCached">Whether the id came from the cache, so that the queue may have been deleted and created again.</param>
+    public static bool IsStale(WetwareException failure, bool isCached) =>
+        failure is IncarnationException || (isCached && failure.Reason == FailureReason.NotFound);
+
+    /// <summary>Sends a publish that had no effect to the current place of its queue, or throws the reason for its refusal.</summary>
+    /// <remarks>
+    /// Queue "orders" has id 7 in group 1. After a split, group 1 refuses the publish, and the same command goes to group 2. After a
+    /// restore from a backup, id 7 may be another queue. So "orders" is looked up by its name, and a copy of the command gets that id.
+    /// </remarks>
+    /// <param name="binding">The queue, as it was known when the command was filled.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="refusal">The status of its reply; null if the binding is already known to be outdated.</param>
+    /// <param name="isCached">Whether the binding came from the cache of opened queues.</param>
+    /// <param name="stop">Stops waiting.</param>
+    /// <returns>The command that has succeeded.</returns>
+    public static async Task<PooledCommand> RedirectAsync(
         QueueBinding binding,
         PooledCommand command,
-        PooledBuffer? owner,
-        Memory<PublishResult> results,
-        CancellationToken cancellationToken
+        QueueStatus? refusal,
+        bool isCached,
+        CancellationToken stop
     )
     {
+        Invariant.Check(refusal != QueueStatus.Ok);
         var queue = binding.Queue;
-        // Try a cached handle without looking it up first: the publish itself confirms it, which saves a read.
-        for (var isGuess = queue.IsUnconfirmed; ; isGuess = false)
+        while (true)
         {
-            if (!isGuess && await queue.BindAsync(cancellationToken).ConfigureAwait(false) is var current && current != binding)
+            if (refusal is null)
             {
-                binding = current;
+                binding = await queue.BindAsync(stop).ConfigureAwait(false);
                 command = command.CopyFor(binding.Id);
+                isCached = false;
             }
 
             try
             {
-                var status = await binding.Commands.SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-                Require(await binding.Commands.FollowAsync(command, status, cancellationToken).ConfigureAwait(false), queue);
-                break;
+                var status = refusal is { } refused
+                    ? await binding.Commands.FollowAsync(command, refused, stop).ConfigureAwait(false)
+                    : await binding.Commands.ExecuteAsync(command, stop).ConfigureAwait(false);
+                QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
+                return command;
             }
-            catch (WetwareException failure) when (failure is IncarnationException || (isGuess && failure.Reason == FailureReason.NotFound))
+            catch (WetwareException failure) when (IsStale(failure, isCached))
             {
-                // The command had no effect.
-                command = command.CopyFor(binding.Id);
+                refusal = null;
             }
         }
-
-        queue.Confirm();
-        for (var i = 0; !results.IsEmpty && i < command.Outcomes.Length; i++)
-        {
-            results.Span[i] = PublishResult.Of(command.Outcomes[i]);
-        }
-
-        var last = PublishResult.Of(command.Outcomes[^1]);
-        command.Return();
-        owner?.Return();
-        return last;
     }
 
-    private static async ValueTask<PublishResult> SendOnceAsync(
+    /// <summary>Publishes one message with an idempotency key.</summary>
+    public static async ValueTask<PublishResult> SendOnceAsync(
         MessageQueue queue,
         ReadOnlyMemory<byte> payload,
         PublishOptions options,
@@ -154,6 +131,4 @@ internal static class Publishing
 
         return transaction.CommitAsync(stop);
     }
-
-    private static void Require(QueueStatus status, MessageQueue queue) => QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
 }
