@@ -32,6 +32,8 @@ internal static class ClusterMutants
         new("silent-watch", "Node/Runtime.AspNetCore/Api/Pipeline/EventStream.cs", "response.HasStarted && group is not null", "false"),
     ];
 
+    public static IEnumerable<Mutant> All => s_all;
+
     public static Command Command()
     {
         var names = new Argument<string[]>("name") { Description = "The bugs to plant; by default all." };

@@ -32,6 +32,9 @@ internal static class MutantFuzz
         command.SetAction(parsed =>
             Run(parsed.GetValue(names)!, parsed.GetValue(seed), (ulong)parsed.GetValue(seeds), parsed.GetValue(table))
         );
+        var check = new Command("check", "Checks that the sources still have the passage of each planted bug, in all sets.");
+        check.SetAction(_ => CheckPassages());
+        command.Add(check);
         command.Add(new Generated.MutationCommand());
         command.Add(ClusterMutants.Command());
         command.Add(Generated.ControlMutants.Command());
@@ -71,6 +74,27 @@ internal static class MutantFuzz
     private static Mutant Find(string name) =>
         Array.Find(Catalogue.All, mutant => mutant.Name == name)
         ?? throw new MutantException($"there is no mutant '{name}'; try 'fuzz mutants list'");
+
+    private static int CheckPassages()
+    {
+        Mutant[] all = [.. Catalogue.All, .. QueueMutants.All, .. ClusterMutants.All, .. VatMutants.All, .. Schedules.ScheduleFuzz.Planted];
+        var missing = 0;
+        foreach (var mutant in all)
+        {
+            try
+            {
+                _ = mutant.Apply(Sources.Root());
+            }
+            catch (Exception failure) when (failure is MutantException or IOException)
+            {
+                Console.Error.WriteLine("fuzz mutants: " + failure.Message);
+                missing++;
+            }
+        }
+
+        Console.WriteLine($"{all.Length - missing} of {all.Length} passages found");
+        return missing == 0 ? 0 : 1;
+    }
 
     private static int List()
     {

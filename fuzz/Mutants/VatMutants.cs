@@ -25,6 +25,8 @@ internal static class VatMutants
         ),
     ];
 
+    public static IEnumerable<Mutant> All => s_all;
+
     /// <summary>Plants each bug, and runs schedules until one fails. That schedule must hold without the bug.</summary>
     public static int Hunt(ulong seed, ulong seeds)
     {

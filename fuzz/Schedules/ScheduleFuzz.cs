@@ -80,6 +80,8 @@ internal static class ScheduleFuzz
         ),
     ];
 
+    public static IEnumerable<Mutant> Planted => s_planted.Select(static one => one.Fault);
+
     public static Command Command()
     {
         var (seed, canary) = (new SeedOption(), new CanaryOption());
