@@ -17,7 +17,7 @@ internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong Ga
     /// </summary>
     public const ulong GapMin = 6 * 60 * 60 * 1000;
 
-    /// <summary>A smaller change of the offset is ignored. Messages take time, and clocks are never quite equal.</summary>
+    /// <summary>Changes of the offset below this many milliseconds are ignored, because network delays and clock skew cause them.</summary>
     public const long Tolerance = 2_000;
 
     public ulong Hash => this == default ? 0 : StateHash.Mix(StateHash.Mix(Offset, Gap) ^ GapRevision, StateHash.Mix(GapEnd, GraceEnd));
@@ -31,7 +31,9 @@ internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong Ga
     public bool IsOverdue(ulong revision, ulong expires, ulong time) =>
         Gap > 0 && revision <= GapRevision && expires > 0 && expires <= time + Gap;
 
-    /// <summary>By how many seconds the gap has postponed the expiry of a key with a revision.</summary>
+    /// <summary>
+    /// By how many seconds the gap has postponed the expiry of a key with the given revision; 0 for keys changed after the gap.
+    /// </summary>
     public uint PostponedSeconds(ulong revision) => revision <= GapRevision ? (uint)Math.Min((Gap + 999) / 1_000, uint.MaxValue) : 0;
 
     /// <summary>The new offset, given that the system clocks show <c>date</c> when the replicated clock shows <c>time</c>.</summary>

@@ -10,8 +10,10 @@ namespace Wetware.Queue;
 /// </summary>
 internal static class Compaction
 {
-    /// <summary>Moves the payloads of one chunk to the newest one, if much room is unused. Takes about a millisecond.</summary>
-    /// <returns>Whether there was such a chunk.</returns>
+    /// <summary>
+    /// If the chunks have much unused space, moves the live payloads of one sparse chunk to the newest chunk. Takes about a millisecond.
+    /// </summary>
+    /// <returns>Whether a chunk needed compaction.</returns>
     public static bool Run(QueueState state)
     {
         if (state.Payloads.FindSparse() is not { } chunk)

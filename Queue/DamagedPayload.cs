@@ -13,7 +13,7 @@ namespace Wetware.Queue;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DamagedPayload(int Queue, ulong Offset, ReadOnlyMemory<byte> Key, string Name)
 {
-    /// <summary>Whether commands cannot be applied without it. That holds only for blocks.</summary>
+    /// <summary>Whether applying a command can require this payload. That is true only for the blocks of packed queues.</summary>
     public bool IsNeededByCommands => Queue < 0;
 
     /// <summary>Whether the payload keeps a damaged or missing file in use.</summary>

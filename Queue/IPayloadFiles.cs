@@ -21,7 +21,7 @@ public interface IPayloadFiles : IDisposable
     /// </summary>
     /// <param name="write">A new number for this write.</param>
     /// <param name="bytes">The content.</param>
-    /// <param name="logged">The ranges in their order. They are borrowed like the content.</param>
+    /// <param name="logged">The ranges that are in the log, in order. The list must not change until the write has ended.</param>
     internal void Write(long write, ReadOnlyMemory<byte> bytes, List<LogExtent> logged) => Write(write, bytes);
 
     /// <summary>Returns a write that has completed or failed.</summary>

@@ -10,15 +10,17 @@ namespace Wetware.Queue;
 internal static class Limits
 {
     /// <summary>
-    /// Bytes of a chunk of the arena (the allocator for stored replies and the change log of keys), and of its largest block: the largest
-    /// reply fits one block.
+    /// The maximum size of a chunk of the arena (the allocator for stored replies), and so of a block. The largest reply fits in one block.
     /// </summary>
     internal const int ArenaChunkBytes = 1 << 20;
 
     /// <summary>Bytes of the arena's smallest block: a cache line. Smaller payloads take a whole block.</summary>
     internal const int ArenaBlockBytesMin = 64;
 
-    /// <summary>Bytes of payloads that are written to a file and read from it together: a few milliseconds of a disk's time.</summary>
+    /// <summary>
+    /// The size of a payload chunk, the unit in which payloads are written to files and read back. A disk transfers one in a few
+    /// milliseconds.
+    /// </summary>
     internal const int PayloadChunkBytes = 1 << 20;
 
     /// <summary>
@@ -62,7 +64,9 @@ internal static class Limits
     /// </summary>
     internal const int PageBytesPerMessage = 57;
 
-    /// <summary>Bytes of gaps in message pages that are tolerated, because a busy queue soon empties those pages anyway.</summary>
+    /// <summary>
+    /// The unused bytes in message pages that are tolerated without compaction, because a busy queue soon empties those pages anyway.
+    /// </summary>
     internal const int LoosePageBytes = 1 << 20;
 
     /// <summary>
@@ -70,7 +74,10 @@ internal static class Limits
     /// </summary>
     internal const int SweptPagesMax = 16;
 
-    /// <summary>Bytes of memory that a dedupe key takes in a large set: its tag, and a share of filter, newest keys and blocks.</summary>
+    /// <summary>
+    /// The bytes of memory per dedupe key in a large set: its 16-bit tag, plus its share of the Bloom filter, of the keys that are not on
+    /// disk yet, and of the block index.
+    /// </summary>
     internal const int DedupeKeyBytes = 5;
 
     /// <summary>The number of recent dedupe lookups that a client's queue caches, because a command looks up each key twice.</summary>
@@ -88,7 +95,10 @@ internal static class Limits
     /// </summary>
     internal const int LeafDeltasMax = 16;
 
-    /// <summary>Bytes of a cell for deltas: about two short keys, because many leaves have no more.</summary>
+    /// <summary>
+    /// The size of an allocation unit (a cell) for a leaf's deltas. It holds changes of about two short keys, which is all that many leaves
+    /// have.
+    /// </summary>
     internal const int DeltaCellBytes = 128;
 
     /// <summary>The ratio of leaf reads to leaf changes above which memory is better spent on caching leaves than on deltas.</summary>
@@ -105,7 +115,8 @@ internal static class Limits
     internal const int DrainedLeavesMax = 16;
 
     /// <summary>
-    /// The maximum number of keys that a command expires in the order of their times. That needs no memory, but can read a leaf for each.
+    /// The maximum number of keys that a command expires in the order of their times. That order needs no extra memory, but can cost one
+    /// leaf read for each key.
     /// </summary>
     internal const int OrderedExpiriesMax = 64;
 
@@ -161,10 +172,12 @@ internal static class Limits
     /// </summary>
     internal const int BlockBytesMin = 1 << 10;
 
-    /// <summary>Bytes by which each block of a list makes the next one larger: about the memory that a block takes.</summary>
+    /// <summary>
+    /// Each block of a packed list is this many bytes larger than the previous one. It is about the memory needed to track one block.
+    /// </summary>
     internal const int BlockBytesStep = 32;
 
-    /// <summary>Bytes at which the blocks of a lane stop growing, because each lease reads one.</summary>
+    /// <summary>The size at which the blocks of a lane stop growing. It is small because each lease reads a whole block.</summary>
     internal const int LaneBlockBytesMax = 8 << 10;
 
     /// <summary>
@@ -190,10 +203,16 @@ internal static class Limits
     /// <summary>The size of a bucket's Bloom filter in bytes: 8 bits for a key on average, so that false positives are rare.</summary>
     internal const int FilterBytes = BucketKeys;
 
-    /// <summary>Bytes of a cell for tags and keys. A search follows few links, and a bucket leaves little unused.</summary>
+    /// <summary>
+    /// The size of an allocation unit (a cell) for dedupe keys and their tags. It is large enough that a search follows few links, and
+    /// small enough that a bucket wastes little.
+    /// </summary>
     internal const int KeyCellBytes = 512;
 
-    /// <summary>Bytes of a cell for the tails of lists: about one URL, because many hosts have no more.</summary>
+    /// <summary>
+    /// The size of an allocation unit (a cell) for the in-memory tails of packed lists. It holds about one URL, because many hosts of a
+    /// crawl have only one waiting.
+    /// </summary>
     internal const int TailCellBytes = 256;
 
     /// <summary>
@@ -201,15 +220,18 @@ internal static class Limits
     /// </summary>
     internal const int RecentKeysMax = 1 << 20;
 
-    /// <summary>Chunks that stay in memory for blocks, which are read one by one. Older ones are left to the system's cache.</summary>
+    /// <summary>
+    /// The number of chunks that the payload cache allows for blocks, which are read individually. Older chunks are left to the operating
+    /// system's cache.
+    /// </summary>
     internal const int BlockChunksMax = 2;
 
     /// <summary>Bytes of memory that the record of a dead letter takes without its error.</summary>
     internal const int DeadLetterBytes = 144;
 
     /// <summary>
-    /// Bytes of the records of all dead letters, which are in memory. Beyond this, a message that dies gets no record. It then stays in its
-    /// queue, where it can be retried without one.
+    /// The maximum bytes of all dead-letter records, which are kept in memory. At the limit, a message that uses up its attempts gets no
+    /// record. It stays in its own queue, where retrying it needs no record.
     /// </summary>
     internal const long DeadLetterBytesMax = 256L << 20;
 
@@ -224,7 +246,9 @@ internal static class Limits
     /// </summary>
     internal const int TransferCountMax = 15_000;
 
-    /// <summary>Dedupe keys of each set after which a step of a split ends, so that it takes a few milliseconds.</summary>
+    /// <summary>
+    /// A step of a split ends once it has collected this many dedupe keys from one key set, so that it takes a few milliseconds.
+    /// </summary>
     internal const int TransferKeysMax = 16 << 10;
 
     /// <summary>

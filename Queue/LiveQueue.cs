@@ -17,7 +17,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public readonly int Number = number;
     public readonly byte[] Name = name;
 
-    /// <summary>Only <see cref="QueueState.SetOptions"/> changes them.</summary>
+    /// <summary>The queue's options. Only <see cref="QueueState.SetOptions"/> changes them.</summary>
     public QueueOptions Options = options;
 
     /// <summary>The account that created the queue; 0 for the cluster itself.</summary>
@@ -70,8 +70,8 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public QueuePhase Phase;
 
     /// <summary>
-    /// Whether the queue was in a transaction with keys of clients, or leases of another queue. Not part of the digest (the hash of the
-    /// replicated state).
+    /// Whether the queue was in a transaction with keys of clients, or with leases of another queue. A split could separate the queue from
+    /// those. Not part of the digest (the hash of the replicated state).
     /// </summary>
     public bool IsUsedWithKeys;
 
@@ -140,7 +140,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     // The number of messages ever accepted. Each of them has had an offset or is still in the backlog.
     public ulong Accepted => NextOffset + Packed;
 
-    /// <summary>What counts towards the limit of accepted messages.</summary>
+    /// <summary>
+    /// The count that is compared with the limit on accepted messages: dedupe keys for a queue with lanes, otherwise messages.
+    /// </summary>
     public ulong Counted => Lanes is null ? Accepted : Backlog?.KeysAccepted ?? (ulong)Keys!.Count;
 
     /// <summary>The slot (the number in the message store) of the message that is leased next; 0 if there is none.</summary>

@@ -9,7 +9,7 @@ namespace Wetware.Queue;
 /// <summary>
 /// The state machine of a message, from its enqueue to its removal: delayed, waiting for earlier messages of its message group, ready,
 /// leased, dead. Each transition updates the counts, lists and timers of the queue, and the digest (the hash of the replicated state). A
-/// slot is a message's number in the message store. Callers check first that it is allowed.
+/// slot is a message's number in the message store. Callers check first that a transition is allowed.
 /// </summary>
 internal sealed class MessageLifecycle(QueueState owner)
 {
@@ -443,7 +443,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
         else if (DeadLetterLedger.Find(queue, offset) is { } first)
         {
-            // A dead letter that dies in its dead-letter queue can still go back to its source.
+            // The message was a dead letter already. Keep its original source in the record, so that it can still be moved back there.
             record = record! with { Source = first.Source, Offset = first.Offset };
         }
 

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue;
 
 /// <summary>Where a queue state machine stores the payloads of its messages.</summary>
-/// <param name="CacheBytes">Bytes of memory for payloads. Beyond it, the chunk that was unused for longest is written to a file.</param>
+/// <param name="CacheBytes">The maximum bytes of payloads in memory. Above it, the least recently used chunk is evicted to a file.</param>
 /// <param name="Open">Opens an empty set of files, which the machine disposes of. Null to store all payloads in memory.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
@@ -35,7 +35,7 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     /// <summary>Bytes of a chunk, the unit that is written and read. Larger payloads have a chunk of their own.</summary>
     public int ChunkBytes { get; init; } = Limits.PayloadChunkBytes;
 
-    /// <summary>Bytes of payloads up to which a snapshot contains a copy of each. Beyond it, a snapshot refers to their files.</summary>
+    /// <summary>Up to this total of payload bytes, a snapshot copies the payloads. Above it, a snapshot refers to their files.</summary>
     public long CopiedBytesMax { get; init; } = Limits.PayloadBytesCopied;
 
     /// <summary>

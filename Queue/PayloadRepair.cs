@@ -36,7 +36,10 @@ public sealed class PayloadRepair
     public IReadOnlyList<DamagedPayload> List(int skipped, int countMax) =>
         [.. _state.Payloads.Damaged.Skip(skipped).Take(countMax).ToArray().Select(Describe)];
 
-    /// <summary>The first chunk of payloads on disk with at least this number; null if there is none. Known damage is left out.</summary>
+    /// <summary>
+    /// The first chunk of payloads on disk whose number is at least <c>from</c>; null if there is none. Chunks that are known to be damaged
+    /// are skipped.
+    /// </summary>
     public StoredChunk? FindStored(int from) => FindStored(from, isUnread: false);
 
     /// <summary>
@@ -73,11 +76,15 @@ public sealed class PayloadRepair
         return true;
     }
 
-    /// <summary>Lists the damaged payloads of suspect files, and moves the others out of them. Takes a few milliseconds.</summary>
+    /// <summary>
+    /// Lists the damaged payloads in suspect files, and moves the intact payloads out of those files. Takes a few milliseconds.
+    /// </summary>
     /// <returns>Whether another call can find more.</returns>
     public bool Search() => _search.Step();
 
-    /// <summary>Reads all stored payloads and searches them to the end. For a machine that applies no commands meanwhile.</summary>
+    /// <summary>
+    /// Reads all stored payloads, and runs the search for damage to completion. The machine must apply no commands meanwhile.
+    /// </summary>
     public void SearchAll()
     {
         var buffer = Array.Empty<byte>();
@@ -103,7 +110,7 @@ public sealed class PayloadRepair
             ? payload.ToArray()
             : null;
 
-    /// <summary>Replaces a payload by a copy, if that has the length and the hash that all replicas know.</summary>
+    /// <summary>Replaces a damaged payload by a copy, if the copy matches the length and the hash in the replicated state.</summary>
     /// <returns>False if the copy does not match. True if it was stored, or the payload no longer exists.</returns>
     public bool TryReplace(DamagedPayload damaged, ReadOnlySpan<byte> copy)
     {

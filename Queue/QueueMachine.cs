@@ -71,8 +71,8 @@ public sealed class QueueMachine : IDisposable
     public int Level => _state.Level;
 
     /// <summary>
-    /// A level that a command has asked for, and that this release does not support; 0 if there is none. Replicas that support it have
-    /// another state from that command on, so this one must stop.
+    /// A cluster level that a command has requested and that this release does not support; 0 if there is none. Replicas that support the
+    /// level diverge from this replica at that command, so this replica must stop.
     /// </summary>
     public int UnsupportedLevel => _commands.UnsupportedLevel;
 
@@ -80,8 +80,9 @@ public sealed class QueueMachine : IDisposable
     public ulong Digest => StateHash.Mix(_state.Digest, _sessions.Digest);
 
     /// <summary>
-    /// Whether <see cref="Digest"/> can be compared with that of other replicas. It cannot while a command session keeps a reply of level 1
-    /// for which this replica lacked a damaged payload. Such a reply changes nothing else, and later replies of the session replace it.
+    /// Whether <see cref="Digest"/> can be compared with that of other replicas. It cannot while a command session stores a reply, made at
+    /// cluster level 1, in which this replica replaced a damaged payload by zeros. Such a reply changes nothing else, and later replies of
+    /// the session replace it.
     /// </summary>
     public bool IsDigestComparable => _sessions.IncompleteReplies == 0;
 
@@ -90,8 +91,9 @@ public sealed class QueueMachine : IDisposable
 
     /// <summary>The part of <see cref="SnapshotBytes"/> that an <see cref="IPartWriter"/> refers to, and does not write again.</summary>
     /// <remarks>
-    /// Keys in parts do not count, so the disk keeps room for writing them all: a thousand deletions can outdate a gibibyte of parts. Only
-    /// the parts of a snapshot in progress count, because that room has been used for them.
+    /// Keys in existing parts (files that snapshots share) are not counted, so that disk space stays reserved for rewriting them all: a
+    /// thousand deletions can outdate a gibibyte of parts. New key parts of a snapshot in progress are counted, because they have already
+    /// used their reserved space.
     /// </remarks>
     public long SharedBytes =>
         (_state.Payloads.IsLarge ? _state.Payloads.BytesStored + (_state.Messages.Parts.Count * SavedMessageFormat.BytesUsual) : 0)
@@ -178,8 +180,8 @@ public sealed class QueueMachine : IDisposable
             _sessions.Expire(_state.Clock);
             Retention.ForgetKeys(_state);
             _commands.Execute(reader, command.IsAwaited);
-            // Each operation of a transaction adds one removal to the step. So a queue that drops its oldest messages keeps up with its
-            // publishers.
+            // Each operation of a transaction raises the budget of removals by one. So a queue that drops its oldest messages keeps up with
+            // its publishers.
             Retention.Run(_state, step + (_state.Queues.Retaining.Count == 0 ? 0 : reader.CountOperations(_state.HasRuns)));
         }
         else
@@ -198,8 +200,8 @@ public sealed class QueueMachine : IDisposable
     }
 
     /// <summary>
-    /// Returns what the next command is likely to wait for. The caller fetches that and asks again, until nothing is left. It can also
-    /// apply the command at any time, with the same result.
+    /// Returns the disk reads that the next command is likely to need. The caller performs them and calls again, until none are returned.
+    /// This is optional: the caller can apply the command at any time, with the same result.
     /// </summary>
     internal ColdRead[] Prefetch(in CommittedCommand command)
     {
@@ -223,7 +225,7 @@ public sealed class QueueMachine : IDisposable
         }
         catch (Exception failure) when (failure is DecodeException or IOException)
         {
-            // A prefetch has no result. The command meets the same error when it is applied, if it needs those bytes.
+            // Errors of a prefetch are ignored. If the command needs those bytes, it meets the same error when it is applied.
         }
         finally
         {
@@ -297,7 +299,10 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The revision of the last change of a key; 0 if it does not exist.</summary>
     public ulong RevisionOf(ReadOnlySpan<byte> key) => _state.Keys.Find(key, _state.Clock).Revision;
 
-    /// <summary>Whether a query for the changes of keys would return some, or say that they are forgotten.</summary>
+    /// <summary>
+    /// Whether a watcher would get an answer: a key with the prefix has changed at or after a revision, or the history no longer reaches
+    /// back that far.
+    /// </summary>
     /// <param name="prefix">The start of the keys.</param>
     /// <param name="from">The first revision.</param>
     public bool HasChanges(ReadOnlySpan<byte> prefix, ulong from)
@@ -325,18 +330,23 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The counts of a queue, or null if the queue does not exist.</summary>
     public QueueStats? Stats(QueueId queue) => _state.Queues.Find(queue)?.Stats;
 
-    /// <summary>Whether the next lease of a queue goes to a lane that has none. True for a queue without lanes.</summary>
+    /// <summary>
+    /// Whether the lane (rate-limited sub-queue) that is served next has no leased message. True for a queue without lanes.
+    /// </summary>
     public bool HasIdleLane(QueueId queue) => _state.Queues.Find(queue)?.Lanes?.HasIdle != false;
 
-    /// <summary>Whether a queue was deleted, or a split has taken it. A replica that is behind may not know a queue yet.</summary>
+    /// <summary>
+    /// Whether a queue was deleted, or a split has taken it to another Raft group. A queue that a lagging replica does not know yet has not
+    /// left.
+    /// </summary>
     public bool HasLeft(QueueId queue) =>
         _state.Queues.FindAny(queue) is { } known ? known.Phase == QueuePhase.Leaving : queue.Value <= _state.Queues.LastNumber;
 
-    /// <summary>What a queue takes of this replica, or null if the queue is not in service here.</summary>
+    /// <summary>The memory and disk space that a queue uses on this replica; null if the queue is not in service here.</summary>
     public QueueUsage? UsageOf(QueueId queue) => _state.Queues.Find(queue) is { } found ? QueueUsage.Of(_state, found) : null;
 
     /// <summary>
-    /// Continues without the messages and keys that are damaged. Only for the last copy of a state, because it then differs from others.
+    /// Removes the damaged messages and keys. Use it only on the last copy of a state, because the result differs from other replicas.
     /// </summary>
     /// <param name="replay">Applies the rest of the log to this machine.</param>
     /// <param name="lostKeys">Receives the removed keys.</param>
@@ -361,8 +371,8 @@ public sealed class QueueMachine : IDisposable
     public IReadOnlyDictionary<string, ulong> DropDamagedBlocks(bool keepsMissing) => Salvage.DropBlocks(_state, Repair, keepsMissing);
 
     /// <summary>
-    /// Lets later changes of keys have higher revisions than this one, and resets watchers from before. Only for the first replica of a new
-    /// cluster, because the state then differs from others.
+    /// Makes later changes of keys get revisions above <c>revision</c>, and makes existing watchers start over. Use it only on the first
+    /// replica of a new cluster, because the result differs from other replicas.
     /// </summary>
     public void SkipRevisions(ulong revision)
     {
@@ -370,10 +380,10 @@ public sealed class QueueMachine : IDisposable
         _state.Keys.RestoreRevision(revision);
     }
 
-    /// <summary>Lets later queues have numbers that are so much higher. Only for the first replica of a recovered group.</summary>
+    /// <summary>Skips the next <c>count</c> queue numbers. Use it only on the first replica of a recovered group.</summary>
     internal void SkipQueueNumbers(int count) => _state.Queues.RestoreLastNumber(_state.Queues.LastNumber + count);
 
-    /// <summary>Lets later messages of a queue have offsets that are so much higher. Only for the first replica of a recovered group.</summary>
+    /// <summary>Skips the next <c>count</c> offsets of a queue. Use it only on the first replica of a recovered group.</summary>
     internal void SkipOffsets(QueueId id, ulong count)
     {
         var queue = _state.Queues.Find(id)!;
@@ -450,7 +460,10 @@ public sealed class QueueMachine : IDisposable
         Repair = new PayloadRepair(state);
     }
 
-    /// <summary>Reads all payloads and large values, also those that are still in the snapshot. Those marked as lost pass.</summary>
+    /// <summary>
+    /// Reads and verifies all payloads and large values, including those still in the snapshot. Payloads that are already marked as lost
+    /// cause no error.
+    /// </summary>
     /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
     public void VerifyPayloads() => Compaction.ReadAll(_state, areMoved: false, skipsDamagedFiles: false);
 
@@ -510,8 +523,8 @@ public sealed class QueueMachine : IDisposable
     }
 
     /// <summary>
-    /// Copies a message until <see cref="Close"/>, because the reader keeps a reference to its memory. One that is too large becomes empty,
-    /// which is malformed too.
+    /// Copies a message to a buffer that stays valid until <see cref="Close"/>, because the reader keeps a reference to it. An oversized
+    /// message yields an empty buffer, which is then rejected as malformed.
     /// </summary>
     private ReadOnlyMemory<byte> Copy(ReadOnlySpan<byte> message)
     {
@@ -520,7 +533,7 @@ public sealed class QueueMachine : IDisposable
             return default;
         }
 
-        // A node can have thousands of machines, which must not each keep room for the largest command.
+        // Large buffers are rented, because a node can have thousands of machines, and each cannot keep one for the largest command.
         var copy = message.Length <= _small.Length ? _small : _large = ByteArrays.Rent(message.Length);
         message.CopyTo(copy);
         return copy.AsMemory(0, message.Length);

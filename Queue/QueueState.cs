@@ -38,7 +38,7 @@ internal sealed class QueueState : IDisposable
             new IndexParts(payloads.IndexPartOffsetsLog)
         );
 
-        // Keys can also take the memory that payloads leave.
+        // The cache of key leaves can also use the part of the payload budget that payloads leave unused.
         var leaves = new LeafCache(Cold, Math.Min(Limits.LeafBytes, payloads.ChunkBytes), () =>
             Math.Max(payloads.CacheBytes / Limits.IndexCachePart, payloads.CacheBytes - Payloads.BytesHeld)
         );
@@ -76,7 +76,9 @@ internal sealed class QueueState : IDisposable
     /// <summary>The replicated clock in Unix milliseconds: the latest time of any command.</summary>
     public ulong Clock { get; private set; }
 
-    /// <summary>Only <see cref="ClockChanges"/> and a snapshot set it.</summary>
+    /// <summary>
+    /// How the replicated clock relates to the date. Only <see cref="ClockChanges"/> and the loading of a snapshot set it.
+    /// </summary>
     public ClockState Dates { get; set; }
 
     /// <summary>The date at the last command, by the members' system clocks, in Unix milliseconds.</summary>
@@ -88,10 +90,15 @@ internal sealed class QueueState : IDisposable
     /// <summary>Whether commands do their work in bounded steps, so that some can be overdue.</summary>
     public bool IsBounded => Level >= FeatureLevel.BoundedCommands;
 
-    /// <summary>Whether transactions can have runs and ranges, and new messages get a CRC-32C as their hash.</summary>
+    /// <summary>
+    /// Whether the cluster level allows runs (many enqueues in one operation) and ranges of acks. From that level on, new messages are
+    /// hashed with CRC-32C.
+    /// </summary>
     public bool HasRuns => Level >= FeatureLevel.Runs;
 
-    /// <summary>The items of due work and of purges that this replica has done. Not replicated.</summary>
+    /// <summary>
+    /// The total number of work items (timers, expiries and purged messages) that this replica has processed. Not replicated.
+    /// </summary>
     public long Work { get; set; }
 
     /// <summary>The digest of all queues, messages and keys.</summary>
@@ -130,7 +137,7 @@ internal sealed class QueueState : IDisposable
         return Cold.Compact() || hasMore;
     }
 
-    /// <summary>Sets the clock, which never goes back. <see cref="TimerProcessor"/> does what follows from it.</summary>
+    /// <summary>Sets the clock, which never goes back. It runs no timers; <see cref="TimerProcessor"/> does that.</summary>
     public void SetClock(ulong milliseconds)
     {
         Invariant.Check(milliseconds >= Clock && milliseconds <= QueueLimits.TimeMillisecondsMax);
@@ -221,7 +228,9 @@ internal sealed class QueueState : IDisposable
         return queue;
     }
 
-    /// <summary>Changes the options of a queue without lanes and backlog. They apply to the messages that it has too.</summary>
+    /// <summary>
+    /// Changes the options of a queue that has no lanes and is not packed. The new options also apply to its existing messages.
+    /// </summary>
     public void SetOptions(LiveQueue queue, in QueueOptions options)
     {
         Invariant.Check(options is { Lanes: null, IsPacked: false } && options.Dedupe == queue.Options.Dedupe);
@@ -252,11 +261,12 @@ internal sealed class QueueState : IDisposable
     }
 
     /// <summary>
-    /// Whether at least <c>ahead</c> tickets of a lock precede a fencing token, so that its holder need not be woken. Null if that cannot
-    /// be answered, and the watch needs all changes.
+    /// Whether at least <c>ahead</c> tickets (waiters) of a lock precede the ticket with this fencing token, so that its waiter need not be
+    /// woken. Null if that is unknown, in which case the waiter's watch must receive all changes.
     /// </summary>
     /// <remarks>
-    /// Below cluster level 5, it is always null. The watch could continue on an older node that sends changes, and would have missed some.
+    /// Below cluster level 5, the result is always null. The watch could move to an older node that sends individual changes, and the
+    /// waiter would then lack the changes that were skipped here.
     /// </remarks>
     public bool? IsQueued(ReadOnlySpan<byte> prefix, ulong token, int ahead) =>
         ahead is > 0 and <= QueueLimits.TicketsAheadMax && Level >= Protocol.FeatureLevel.TicketWatches && prefix.StartsWith("locks/"u8)

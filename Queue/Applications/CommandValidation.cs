@@ -14,15 +14,18 @@ namespace Wetware.Queue.Applications;
 /// </remarks>
 internal static class CommandValidation
 {
-    /// <summary>Characters of the reason that replaces an unreadable command, so that a batch of garbage stays a small entry.</summary>
+    /// <summary>
+    /// The maximum length of the error text that replaces an unreadable command in the log entry, so that a batch of unreadable commands
+    /// makes only a small entry.
+    /// </summary>
     private const int ReasonCharsMax = 256;
 
     /// <summary>Writes the log entry for a request with commands.</summary>
-    /// <param name="validator">The machine; null if it takes any bytes.</param>
+    /// <param name="validator">The state machine's validator of commands; null if the machine accepts any bytes.</param>
     /// <param name="build">The machine as this node's build of the application has registered it.</param>
     /// <param name="request">The request of the client.</param>
     /// <param name="entry">Receives the entry.</param>
-    /// <param name="older">What the oldest build among the replicas has found; null if none is older than this one.</param>
+    /// <param name="older">Which commands the oldest build among the replicas can read; null if no replica has an older build.</param>
     /// <param name="level">A cluster level that the cluster is known to have reached. The entry uses no feature of a higher one.</param>
     public static void Admit(
         ICommandValidator? validator,
@@ -88,8 +91,8 @@ internal static class CommandValidation
         failure = null;
         if (version > build.Version)
         {
-            // This build cannot validate the command. It needs the highest version, so that it is refused even if the group switches to its
-            // version before the entry is applied.
+            // The command is newer than this build, which cannot validate it. Mark it as needing the highest possible version. Then it is
+            // refused even if the Raft group switches to the command's version before the entry is applied.
             return int.MaxValue;
         }
 

@@ -14,7 +14,7 @@ internal static class DateEntry
     /// <summary>No command that sets the date is longer, so longer commands are not parsed.</summary>
     private const int CommandBytesMax = 256;
 
-    /// <summary>The entry for a command of the queue machine; null if the command sets no date.</summary>
+    /// <summary>Returns the application's log entry for a command of the queue state machine; null if the command sets no date.</summary>
     public static byte[]? From(ReadOnlySpan<byte> command)
     {
         if (command.Length > CommandBytesMax)

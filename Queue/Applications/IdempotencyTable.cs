@@ -8,7 +8,7 @@ internal sealed class IdempotencyTable
     /// <summary>Bytes that a key costs besides its reply.</summary>
     private const int KeyBytes = 160;
 
-    /// <summary>Added to a stored status if an alias follows it.</summary>
+    /// <summary>The flag in a saved status that says that an alias (a second hash that finds the same result) follows.</summary>
     private const int AliasMark = 0x80;
 
     // Invariant: both collections hold the same results. _byKey also lists a result under its alias, if it has one.

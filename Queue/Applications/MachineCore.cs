@@ -59,7 +59,7 @@ public sealed class MachineCore
     private RefusalPolicy _onRefusal;
 
     /// <summary>Makes a replica with the initial state.</summary>
-    /// <param name="registration">The machine, as this build has it.</param>
+    /// <param name="registration">The state machine as this build of the application has registered it.</param>
     public MachineCore(MachineRegistration registration)
     {
         ArgumentNullException.ThrowIfNull(registration);
@@ -165,7 +165,8 @@ public sealed class MachineCore
         _effects.Begin(index, time);
         if (MachineRequest.IsIn(entry) && MachineRequest.Read(entry) is { Kind: MachineRequestKind.SetDate } change)
         {
-            // This entry fires no timer. Its time may be far ahead, and timers for dates would be compared with the old offset.
+            // An entry that sets the date fires no timer. Its time may have jumped far ahead, and timers for dates would fire early if they
+            // were checked before the offset between the clock and the date is updated.
             _effects.SetDate(change.Date());
             Comparison?.Add(index, Checksum);
             return Reply(MachineStatus.Ok);
@@ -212,7 +213,7 @@ public sealed class MachineCore
     /// Whether the capture is a copy, so that entries can be applied while it is written. Otherwise, this object must not be used until the
     /// snapshot is written.
     /// </param>
-    /// <returns>What writes the snapshot, on any thread. It throws what the machine throws.</returns>
+    /// <returns>An action that writes the snapshot, on any thread. Exceptions of the state machine pass through it.</returns>
     public Action<Stream> Capture(out bool isCopy)
     {
         var snapshot = Capture();
@@ -229,7 +230,7 @@ public sealed class MachineCore
             )
             : null;
 
-    /// <summary>Captures the state for a snapshot. It throws what the machine throws.</summary>
+    /// <summary>Captures the state for a snapshot. Exceptions of the state machine pass through.</summary>
     internal MachineSnapshot Capture()
     {
         _effects.CheckTotals();

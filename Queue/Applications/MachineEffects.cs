@@ -138,8 +138,8 @@ internal sealed class MachineEffects : MachineContext
     }
 
     /// <summary>
-    /// If the exception is, or wraps, the one that this context threw for the last invalid effect: the rule that was broken. Otherwise
-    /// null.
+    /// Returns the broken rule if <c>failure</c> is, or wraps, the exception that this context threw for the last invalid effect. Otherwise
+    /// returns null.
     /// </summary>
     public string? RuleBehind(Exception? failure) =>
         failure is null || _refusal is not var (thrown, rule) ? null

@@ -5,7 +5,7 @@ namespace Wetware.Queue.Applications;
 /// <summary>Shortens and encodes the exceptions and rejections of an application's code, for replies and logs.</summary>
 internal static class MachineText
 {
-    /// <summary>Characters of a reason that reach the client.</summary>
+    /// <summary>The maximum number of characters of a rejection's reason or an exception's text. The rest is cut off.</summary>
     private const int CharsMax = 1_024;
 
     /// <summary>

@@ -47,7 +47,10 @@ internal sealed class ReplicaComparison
     /// </summary>
     public bool MayReport => IsAccepted || Divergence is not { IsOutvoted: true };
 
-    /// <summary>Called when the checksum starts again. A divergence stays until the next decision, because the digests may still differ.</summary>
+    /// <summary>
+    /// Marks the divergence as accepted, when the checksum restarts. The divergence is still reported until the next checkpoint is decided,
+    /// because the digests may still differ.
+    /// </summary>
     public void Accept()
     {
         _nextTrail.Clear();

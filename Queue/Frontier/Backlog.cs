@@ -22,7 +22,9 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
 
     public KeySet Keys { get; private set; } = new(blocks, Limits.RecentKeysMax);
 
-    /// <summary>The lists, by the number of the lane times <see cref="Priorities"/>, plus the priority. Without lanes, only 0.</summary>
+    /// <summary>
+    /// The lists of waiting messages, keyed by lane number * <see cref="Priorities"/> + priority. A queue without lanes has only list 0.
+    /// </summary>
     public Dictionary<int, PackedList> Lists { get; private set; } = [];
 
     public ulong Count { get; private set; }
@@ -33,13 +35,16 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
     /// <summary>The number of dedupe keys ever accepted, including those that a purge has removed.</summary>
     public ulong KeysAccepted { get; set; }
 
-    /// <summary>A hash of all that was added and taken.</summary>
+    /// <summary>A running hash of everything that was ever added to or taken from the backlog.</summary>
     public ulong History { get; set; }
 
     /// <summary>Bytes of the lists that are not in blocks yet.</summary>
     public long TailBytes { get; private set; }
 
-    /// <summary>About how many bytes of memory it takes, without the slots of its blocks. Each block is in an index of its list.</summary>
+    /// <summary>
+    /// The approximate memory of the backlog in bytes. It includes each block's entry in its list, but not the block's slot in the message
+    /// store.
+    /// </summary>
     public long BytesHeld =>
         Tails.Bytes + Keys.BytesHeld + ((long)Lists.Count * Limits.ListOverheadBytes) + ((long)Blocks.Count * 2 * sizeof(uint));
 
@@ -64,7 +69,7 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
         History = StateHash.Mix(History ^ (uint)number, StateHash.Of(payload));
     }
 
-    /// <summary>Removes the oldest message among those of a lane with the highest priority. The lane must have one.</summary>
+    /// <summary>Removes a lane's next message: the oldest of those with the highest priority. The lane must not be empty.</summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
     public NewMessage Take(int lane)
     {

@@ -17,7 +17,9 @@ internal sealed class BlockCodec
     private byte[] _packed = [];
     private byte[] _plain = [];
 
-    /// <summary>Returns the shorter form of a block. Valid until the next call.</summary>
+    /// <summary>
+    /// Returns the compressed block, or the original if it is too large to compress or would not shrink. Valid until the next call.
+    /// </summary>
     public ReadOnlySpan<byte> Compress(ReadOnlySpan<byte> block)
     {
         if (block.Length is > ushort.MaxValue or < sizeof(ulong))

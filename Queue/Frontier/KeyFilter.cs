@@ -18,7 +18,9 @@ internal sealed class KeyFilter
 
     /// <summary>Resets the filter of a bucket, or creates it if the bucket is new.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="isEmpty">Whether the bucket has no keys. If it has, they are not known, and the filter passes all.</param>
+    /// <param name="isEmpty">
+    /// Whether the bucket has no keys. Otherwise its keys are unknown here, so the filter is set to match every key.
+    /// </param>
     public void Reset(int bucket, bool isEmpty)
     {
         _count = bucket < _count ? _count : _filters.Take() + 1;
@@ -30,7 +32,9 @@ internal sealed class KeyFilter
 
     public bool Passes(int bucket, UInt128 key) => (BitsOf(key) & ~WordOf(bucket, key)) == 0;
 
-    /// <summary>Four bits, chosen by bits of the key that choose neither its bucket nor its tag.</summary>
+    /// <summary>
+    /// The four filter bits for a key. They are derived from parts of the key that are used for neither its bucket nor its tag.
+    /// </summary>
     private static ulong BitsOf(UInt128 key)
     {
         var bits = (int)(key >> 32);

@@ -21,7 +21,9 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
     private readonly PagedArray<KeyBucket> _buckets = new(0);
     private readonly KeyFilter _filter = new();
 
-    /// <summary>Recent keys and whether they are in the set. Not replicated. Invariant: each answer is right.</summary>
+    /// <summary>
+    /// A cache of recent lookups: the keys, and whether each is in the set. Not replicated. Invariant: no cached answer is stale.
+    /// </summary>
     private UInt128[] _recent = new UInt128[1];
     private bool[] _answers = new bool[1];
 
@@ -29,7 +31,9 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
 
     public int BucketCount { get; private set; } = 1;
 
-    /// <summary>The memory of the tags and of the newest keys.</summary>
+    /// <summary>
+    /// Allocates the memory for each bucket's tags (16 bits of each key) and for its newest keys, which are not on disk yet.
+    /// </summary>
     public SlabAllocator Cells { get; } = new(Limits.KeyCellBytes);
 
     /// <summary>About how many bytes of memory it takes.</summary>
@@ -94,7 +98,7 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
     /// <exception cref="IOException">A block cannot be read from the disk.</exception>
     public UInt128[] KeysOf(int bucket) => Count == 0 || bucket >= BucketCount ? [] : _buckets[bucket].ReadAll(Cells, store);
 
-    /// <summary>Makes the buckets of an empty set, into which exactly the given number of keys are added or restored next.</summary>
+    /// <summary>Creates the buckets of an empty set for <c>count</c> keys. The caller must then add or restore exactly that many.</summary>
     public void Reserve(int count)
     {
         Invariant.Check(Count == 0);

@@ -24,7 +24,8 @@ internal sealed class Lane(int number, MessageStore messages)
     public ulong Hash;
 
     /// <summary>
-    /// The sorted set of due or resting (paused) lanes that it is in; null if it has no message or may not take another lease.
+    /// The sorted set that contains this lane: that of due lanes or that of resting (paused) lanes. Null if the lane has no message or has
+    /// reached its limit on leases.
     /// </summary>
     public SortedSet<Lane>? Place;
 

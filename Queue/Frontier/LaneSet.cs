@@ -28,7 +28,10 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// </summary>
     private const ulong YieldMilliseconds = 50;
 
-    /// <summary>The longest delay for which lanes of other queues wait, so that the owner of one queue cannot stop them.</summary>
+    /// <summary>
+    /// The longest delay that a lane imposes on the same group's lanes in other queues. Without this limit, the owner of one queue could
+    /// stall the other queues.
+    /// </summary>
     private const uint SharedDelayMillisecondsMax = 30_000;
 
     private readonly Dictionary<ulong, Lane> _byGroup = [];
@@ -70,7 +73,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>The number of lanes from which a message can be leased now.</summary>
     public int DueCount => IsReleasing ? 0 : _due.Count;
 
-    /// <summary>Whether the next lease goes to a lane that has none.</summary>
+    /// <summary>Whether the lane that is served next has no leased message.</summary>
     public bool HasIdle => Next?.Leased == 0;
 
     /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
@@ -140,9 +143,11 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         return (ulong)lane.Number;
     }
 
-    /// <summary>Begins the next round if all messages are held. Called at the end of each command.</summary>
+    /// <summary>
+    /// Begins the crawl's next round if all remaining messages are held back for that round. Called at the end of each command.
+    /// </summary>
     /// <param name="open">The number of messages of the queue.</param>
-    /// <param name="most">The lanes that enter the round now. <see cref="Advance"/> continues with the others.</param>
+    /// <param name="most">The maximum number of lanes whose messages are released now. <see cref="Advance"/> releases the rest.</param>
     public void EndRound(ulong open, int most)
     {
         if (!IsReleasing && Counts[LaneRecord.Held] > 0 && Counts[LaneRecord.Held] >= open)
@@ -191,7 +196,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         return lane.Number;
     }
 
-    /// <summary>Forgets the messages of the backlog. There must be no others.</summary>
+    /// <summary>Resets the lanes' counts of packed messages (the backlog). The queue must have no unpacked messages.</summary>
     public void DropPacked()
     {
         _due.Clear();
@@ -375,7 +380,7 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
 
     private Lane LaneOf(int slot) => All[(int)NumberOf(slot) - 1];
 
-    // The clock is rounded down, so a rest takes one millisecond more.
+    // The clock is rounded down to milliseconds, so one is added to make the rest last at least the requested time.
     private void Rest(Lane lane, ulong milliseconds) =>
         lane.Record.RestsUntil = Math.Max(lane.Record.RestsUntil, milliseconds == 0 ? 0 : _clock + milliseconds + 1);
 

@@ -16,7 +16,7 @@ internal struct PackedList
     public uint Added;
     public uint Taken;
 
-    /// <summary>Bytes of the first block that were taken.</summary>
+    /// <summary>The read position in the first block: the number of its bytes that were already taken.</summary>
     public int Position;
 
     private const int LengthBytes = sizeof(int);

@@ -52,7 +52,7 @@ internal sealed class ReplicatedBlockStore(int queue, MessageStore messages, Pay
 
     public void Free(uint number) => Remove(SlotOf(number));
 
-    /// <summary>Frees the oldest blocks, and returns their number.</summary>
+    /// <summary>Frees at most <c>most</c> of the oldest blocks, and returns how many it freed.</summary>
     public int Purge(int most)
     {
         var count = Math.Min(most, Count);

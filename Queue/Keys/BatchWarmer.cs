@@ -21,7 +21,7 @@ internal sealed class BatchWarmer(LeafIndex index, LeafCache leaves)
 
     private readonly IndexNode[] _nodes = new IndexNode[GroupKeys];
 
-    /// <summary>A sum of what was read, without which the compiler would drop the reads.</summary>
+    /// <summary>A sum of the prefetched values. It only exists so that the compiler does not optimize the reads away.</summary>
     public long Checksum { get; private set; }
 
     /// <summary>
@@ -54,7 +54,7 @@ internal sealed class BatchWarmer(LeafIndex index, LeafCache leaves)
             _ => default,
         };
 
-    /// <returns>Whether every operation of the group was one on a key, so that the next group is worth trying.</returns>
+    /// <returns>Whether all operations of this group were key operations, so that the next group is worth prefetching.</returns>
     private bool WarmGroup(StructListReader<Wire.Operation.Reader> operations, int start, int most)
     {
         var count = 0;

@@ -11,7 +11,7 @@ namespace Wetware.Queue.Keys;
 /// </summary>
 internal sealed class ChangeLog(PayloadOptions options)
 {
-    /// <summary>What a change takes beside its key and value.</summary>
+    /// <summary>The bytes that each change takes in addition to its key and value.</summary>
     private const int OverheadBytes = 64;
 
     private readonly BlockQueue _bytes = new();
@@ -48,7 +48,7 @@ internal sealed class ChangeLog(PayloadOptions options)
         Forgotten = Math.Max(Forgotten, revision);
     }
 
-    /// <summary>The index of the first change from a revision on. It is valid until the next change.</summary>
+    /// <summary>Returns the index of the first change at or after <c>revision</c>. The index is valid until the log changes.</summary>
     public int Find(ulong revision)
     {
         var (low, high) = (0, _changes.Count);
@@ -64,7 +64,7 @@ internal sealed class ChangeLog(PayloadOptions options)
     /// <summary>The change at an index; null after the last one.</summary>
     public Change? At(int index) => index < _changes.Count ? _changes[index] : null;
 
-    /// <summary>Whether a change is one of a key with the prefix. Keys that only nodes use have no watchers.</summary>
+    /// <summary>Whether the changed key starts with <c>prefix</c>. Reserved keys, which only nodes use, never match.</summary>
     public bool Matches(in Change change, ReadOnlySpan<byte> prefix)
     {
         var key = Read(change.Key);

@@ -3,9 +3,9 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Keys;
 
-/// <summary>A copy of the leaves that one thread at a time can read until it is released.</summary>
+/// <summary>A frozen copy of the key tree's leaves, which one thread at a time can read until it is released.</summary>
 /// <param name="leaves">The leaves by their numbers.</param>
-/// <param name="cells">Has their deltas.</param>
+/// <param name="cells">Stores the leaves' deltas: changes that are not in their blocks on disk yet.</param>
 /// <param name="version">See <see cref="LeafCache.EndVersion"/>.</param>
 internal sealed class FrozenLeaves(PagedArray<KeyLeaf> leaves, SlabAllocator cells, int version)
 {
@@ -38,7 +38,10 @@ internal sealed class FrozenLeaves(PagedArray<KeyLeaf> leaves, SlabAllocator cel
         return new(_content);
     }
 
-    /// <summary>Follows the links from leaf 1, which stays the first: a split adds the right leaf, and a join removes it.</summary>
+    /// <summary>
+    /// Lists the leaves in key order by following their links from leaf 1. That leaf is always the first, because splits and merges only
+    /// add or remove the right-hand leaf.
+    /// </summary>
     private int[] Sort()
     {
         Invariant.Check(leaves[1].First is []);

@@ -14,7 +14,9 @@ namespace Wetware.Queue.Keys;
 /// </summary>
 internal sealed class IndexNode
 {
-    /// <summary>Three levels hold 100,000 leaves or more, and the heads of a node are eight lines of the processor's cache.</summary>
+    /// <summary>
+    /// The maximum number of branches of a node. Three levels then hold 100,000 leaves or more, and a node's heads fill eight cache lines.
+    /// </summary>
     public const int BranchesMax = 64;
 
     private readonly LeafCache _leaves;
@@ -35,7 +37,7 @@ internal sealed class IndexNode
 
     public IndexNode? Parent { get; set; }
 
-    /// <summary>The cost of all leaves below it.</summary>
+    /// <summary>The total cost (the bytes that count towards quotas) of all leaves below this node.</summary>
     public long Sum { get; set; }
 
     public int Count { get; private set; }
@@ -120,7 +122,7 @@ internal sealed class IndexNode
         }
     }
 
-    /// <summary>Moves the branches from one on to the end of another node, with their cost.</summary>
+    /// <summary>Moves the branches from index <c>start</c> on to the end of another node, and transfers their cost to it.</summary>
     public void MoveTo(IndexNode other, int start)
     {
         Invariant.Check(other.Count + Count - start <= BranchesMax && other.IsBottom == IsBottom);
@@ -185,7 +187,7 @@ internal sealed class IndexNode
         }
     }
 
-    /// <summary>Moves the last branches to another place.</summary>
+    /// <summary>Shifts the branches from index <c>from</c> on, so that they start at index <c>to</c>.</summary>
     private void Shift(int from, int to)
     {
         _heads[from..Count].CopyTo(_heads[to..]);

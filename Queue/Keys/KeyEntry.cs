@@ -7,7 +7,10 @@ namespace Wetware.Queue.Keys;
 /// <param name="bytes">The rest of the leaf from this key's record on; empty for none.</param>
 internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
 {
-    /// <summary>What a key costs besides its name and its value. Quotas count it, so it does not follow the layout of leaves.</summary>
+    /// <summary>
+    /// The bytes that each key counts towards quotas besides its name and value. The number is fixed, so that a change in the layout of
+    /// leaves does not change quotas.
+    /// </summary>
     public const int OverheadBytes = 42;
 
     private readonly ReadOnlySpan<byte> _bytes = bytes;
@@ -23,7 +26,7 @@ internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
 
     public ReadOnlySpan<byte> Key => _bytes.Slice(RecordBytes, Record.KeyLength);
 
-    /// <summary>The value, unless it is large.</summary>
+    /// <summary>The value if it is stored inline in the leaf; empty for a large value, which is stored elsewhere.</summary>
     public ReadOnlySpan<byte> Small => _bytes.Slice(RecordBytes + Record.KeyLength, Record.SmallLength);
 
     /// <summary>The entry's bytes in the leaf.</summary>

@@ -3,8 +3,8 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The keys from <see cref="First"/> up to that of the next leaf, as a <see cref="LeafPage"/>. Invariant: a leaf with keys
-/// has <see cref="Bytes"/>, a <see cref="Block"/> whose <see cref="Deltas"/> give the same content, or both.
+/// A leaf of the key tree: the keys from <see cref="First"/> up to that of the next leaf, as a <see cref="LeafPage"/>. Invariant: a leaf
+/// with keys has <see cref="Bytes"/>, a <see cref="Block"/> whose <see cref="Deltas"/> give the same content, or both.
 /// </summary>
 internal struct KeyLeaf
 {
@@ -17,10 +17,12 @@ internal struct KeyLeaf
     /// <summary>The earliest expiry of its keys; 0 if none expires.</summary>
     public ulong Due;
 
-    /// <summary>The latest <see cref="KeyRecord.End"/> of its keys; 0 without keys.</summary>
+    /// <summary>The latest expiry of the leaf's keys, as in <see cref="KeyRecord.End"/>; 0 if it has no keys.</summary>
     public ulong End;
 
-    /// <summary>The content before the deltas, in the <see cref="ColdStore"/>; 0 if it is not there.</summary>
+    /// <summary>
+    /// The number of the block in the <see cref="ColdStore"/> (on disk) with the leaf's content before the deltas; 0 for none.
+    /// </summary>
     public uint Block;
 
     /// <summary>
@@ -35,7 +37,7 @@ internal struct KeyLeaf
     /// <summary>The sum of <see cref="LeafPage.SizeOf"/> for its entries.</summary>
     public int Used;
 
-    /// <summary>The sum of their <see cref="KeyEntry.Cost"/>.</summary>
+    /// <summary>The bytes that the leaf's keys count towards quotas: the sum of their <see cref="KeyEntry.Cost"/>.</summary>
     public int Cost;
 
     /// <summary>The leaf's node in the <see cref="LeafIndex"/>.</summary>
@@ -48,7 +50,9 @@ internal struct KeyLeaf
     /// <summary>The epoch in which <see cref="Bytes"/> was allocated. It tells whether a frozen copy shares that array.</summary>
     public int Epoch;
 
-    /// <summary>When its keys were last changed, by the count of <see cref="LeafCache.EndVersion"/>. Eviction is no change.</summary>
+    /// <summary>
+    /// The version (see <see cref="LeafCache.EndVersion"/>) at which the leaf's keys last changed. Eviction does not update it.
+    /// </summary>
     public int Version;
 
     /// <summary>The leaf's handle in the list of the <see cref="LeafCache"/>; 0 without <see cref="Bytes"/>.</summary>

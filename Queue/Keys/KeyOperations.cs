@@ -17,7 +17,7 @@ internal sealed class KeyOperations(QueueState state, KeyLimits share)
     /// <summary>The bytes that the checked operations add to the leaves.</summary>
     public long BytesAdded { get; private set; }
 
-    /// <summary>The bytes that they add to the payloads.</summary>
+    /// <summary>The bytes of large values that the checked operations add to the payload store.</summary>
     public long LargeBytesAdded { get; private set; }
 
     /// <param name="account">The account that gave the command; 0 for the cluster itself.</param>

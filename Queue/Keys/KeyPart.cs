@@ -7,5 +7,7 @@ namespace Wetware.Queue.Keys;
 /// <param name="Count">The number of keys.</param>
 /// <param name="Leaves">The numbers of the leaves, in their order.</param>
 /// <param name="Version">The part is outdated once one of its leaves has a higher <see cref="KeyLeaf.Version"/>.</param>
-/// <param name="HasLargeValues">Whether it refers to chunks, which a snapshot with few payloads does not have.</param>
+/// <param name="HasLargeValues">
+/// Whether the part refers to values in payload chunks. A snapshot with few payloads has no chunks, and so cannot reuse such a part.
+/// </param>
 internal sealed record KeyPart(IStoredBytes File, int Count, int[] Leaves, int Version, bool HasLargeValues);

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The parts in which the last snapshot has stored keys, so that the next one can refer to them. Commands never look here: a snapshot
-/// finds the outdated parts by the versions of their leaves. Between <see cref="Freeze"/> and <see cref="Release"/>, this object belongs to
-/// the thread that writes the snapshot. Not replicated.
+/// The parts (separate files) in which the last snapshot has stored keys, so that the next one can refer to them. Commands never look here:
+/// a snapshot finds the outdated parts by the versions of their leaves. Between <see cref="Freeze"/> and <see cref="Release"/>, this object
+/// belongs to the thread that writes the snapshot. Not replicated.
 /// </summary>
 /// <param name="options">Decides from which size on a state has parts, and how large they are.</param>
 internal sealed class KeyParts(PayloadOptions options) : IDisposable
@@ -20,7 +20,7 @@ internal sealed class KeyParts(PayloadOptions options) : IDisposable
     /// <summary>The highest version of a leaf that has not changed since the last snapshot or load.</summary>
     public int CleanVersion { get; set; }
 
-    /// <summary>Bytes of leaves at which a part is full.</summary>
+    /// <summary>The number of leaf bytes at which a part is full.</summary>
     public int FullBytes => Math.Min(options.ChunkBytes, Limits.PayloadChunkBytes);
 
     /// <summary>Whether the frozen state is large enough for parts.</summary>
@@ -70,7 +70,9 @@ internal sealed class KeyParts(PayloadOptions options) : IDisposable
         return this;
     }
 
-    /// <summary>Takes this object back. A snapshot that has failed leaves no new part behind, because the disk may be full.</summary>
+    /// <summary>
+    /// Takes this object back from the snapshot's writer. If the snapshot failed, its new parts are dropped, because the disk may be full.
+    /// </summary>
     public void Release()
     {
         Invariant.Check(_isFrozen);

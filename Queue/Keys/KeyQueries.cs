@@ -78,8 +78,8 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
             return;
         }
 
-        // A lock waiter whose turn has come is told to list the tickets again. That needs a replica that has reached its revision: one that
-        // is behind may only lack the tickets ahead of it.
+        // The status Compacted makes the watcher list the keys again. A lock waiter whose turn has come gets it too, but only if this
+        // replica has reached the waiter's revision. A lagging replica may simply not have the earlier waiters' keys yet.
         if (from <= log.Forgotten || (isQueued == false && from <= state.Keys.Revision))
         {
             answer.Status = from == 0 ? Wire.Status.Malformed : Wire.Status.Compacted;
@@ -90,7 +90,7 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
         var (found, bytes, next, passed) = (new List<ChangeLog.Change>(), 0L, Math.Max(from, state.Keys.Revision + 1), 0);
         for (var index = log.Find(from); log.At(index) is { } change; index++)
         {
-            // All changes of a revision are in one answer, so that it can be continued at the next one.
+            // An answer ends only between two revisions, because the next query can only continue at the start of a revision.
             if ((bytes > bytesMax || ++passed > PassedMax) && index > 0 && log.At(index - 1)?.Revision != change.Revision)
             {
                 next = change.Revision;
@@ -142,7 +142,10 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
         return entry.Exists && entry.Key.SequenceEqual(after) ? state.Keys.Next() : entry;
     }
 
-    /// <summary>The first key of the list from a key on that has not expired. It adds the bytes of the keys that it has passed.</summary>
+    /// <summary>
+    /// Returns the first unexpired key of the listing, from <c>entry</c> on. Adds the bytes of the expired keys that it reads to
+    /// <c>skipped</c>.
+    /// </summary>
     private KeyEntry Unexpired(KeyEntry entry, Wire.Query.List.Reader query, scoped ref long skipped)
     {
         for (entry = Listed(entry, query); entry.Exists && entry.Record.End <= state.Clock; )

@@ -27,17 +27,17 @@ internal struct KeyRecord
 
     private uint _lengths;
 
-    /// <summary>Bytes of the value, unless it is <see cref="Large"/>.</summary>
+    /// <summary>The length of the value if it is stored inline; 0 if it is <see cref="Large"/>.</summary>
     public readonly int SmallLength => (int)(_lengths >> KeyLengthBits);
 
     public readonly int KeyLength => (int)_lengths & ((1 << KeyLengthBits) - 1);
 
     public readonly int ValueLength => SmallLength + Large.Length;
 
-    /// <summary>When the key is deleted; the largest time for never.</summary>
+    /// <summary>When the key expires, in Unix milliseconds; <c>ulong.MaxValue</c> for never.</summary>
     public readonly ulong End => Expires == 0 ? ulong.MaxValue : Expires;
 
-    /// <summary>What the store of payloads needs to find and verify a large value.</summary>
+    /// <summary>The location and hash of a large value, wrapped as a message because the payload store takes messages.</summary>
     public readonly Message AsMessage => new() { Payload = Large, PayloadHash = (uint)ValueHash };
 
     public void SetLengths(int key, int small)

@@ -6,8 +6,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The keys with their values. A command that changes keys gets the next revision. A key that expires gets one of its own. Methods with
-/// keys can throw an <see cref="IOException"/> if the disk fails. Invariant: <see cref="HashSum"/> is the sum of the hashes of all keys.
+/// The keys with their values. A command that changes keys gets the next revision. A key that expires gets a revision of its own. Methods
+/// with keys can throw an <see cref="IOException"/> if the disk fails. Invariant: <see cref="HashSum"/> is the sum of the hashes of all
+/// keys.
 /// </summary>
 /// <param name="leaves">Stores the keys and the small values.</param>
 /// <param name="large">Stores the other values.</param>
@@ -57,8 +58,8 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     public long BytesOf(uint account) => _byAccount.GetValueOrDefault(account).Bytes;
 
     /// <summary>
-    /// The <see cref="KeyEntry.Cost"/> of a key, or of the keys with a prefix and a star. Reserved keys are free, unless the pattern names
-    /// idempotency keys.
+    /// The bytes that count towards quotas (<see cref="KeyEntry.Cost"/>) for one key, or for all keys that match a pattern such as
+    /// "jobs/*". Reserved keys count as 0, unless the pattern names idempotency keys.
     /// </summary>
     public long CostOf(ReadOnlySpan<byte> pattern) =>
         pattern.StartsWith(QueueLimits.ReservedNames) && !pattern.StartsWith(QueueLimits.IdempotencyKeys) ? 0
@@ -146,7 +147,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         return true;
     }
 
-    /// <summary>Removes at most so many keys whose time is over, in the order of their times and names.</summary>
+    /// <summary>Removes at most <c>most</c> expired keys, ordered by expiry and then by name.</summary>
     public void Expire(ulong clock, int most)
     {
         for (; most > 0 && IsDue(clock); most--)
@@ -156,7 +157,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         }
     }
 
-    /// <summary>Removes a key if its time is over.</summary>
+    /// <summary>Removes a key if it has expired.</summary>
     public void Expire(ReadOnlySpan<byte> key, ulong clock)
     {
         if (IsDue(clock) && Find(key) is { Exists: true } entry && entry.Record.End <= clock)
@@ -166,7 +167,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         }
     }
 
-    /// <summary>Removes all keys whose time is over.</summary>
+    /// <summary>Removes all expired keys.</summary>
     public void ExpireAll(ulong clock)
     {
         Expire(clock, Limits.OrderedExpiriesMax);
@@ -176,7 +177,9 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         }
     }
 
-    /// <summary>Changes the expiry of the keys that have one, up to a revision. They keep their revisions.</summary>
+    /// <summary>
+    /// Applies <c>shift</c> to the expiry of each expiring key whose revision is at most <c>revision</c>. The keys keep their revisions.
+    /// </summary>
     public void ShiftExpiries(ulong revision, Func<ulong, ulong> shift)
     {
         for (var entry = NextDue == 0 ? default : From([]); entry.Exists; entry = Next())
@@ -187,7 +190,8 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
                 var shifted = record with { Expires = shift(record.Expires) };
                 HashSum += HashOf(key, shifted) - HashOf(key, record);
 
-                // Put returns false for a large value, because the key owns it already. From restores the cursor for the loop.
+                // Put's result is ignored: it is false for a large value only because this key already owns that value. From restores the
+                // tree's cursor for the loop.
                 _ = Find(key);
                 _ = _tree.Put(key, shifted, small);
                 _ = From(key);
@@ -232,8 +236,8 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     private bool IsDue(ulong clock) => Times.HasPassed(NextDue, clock);
 
     /// <summary>
-    /// Removes all expired keys, leaf by leaf. In the order of their times, each key could cost a read and a write of a leaf on disk.
-    /// Watchers still get the deletions in that order, unless there are too many for the history.
+    /// Removes all expired keys, leaf by leaf. Removing them in expiry order could cost, for each key, a read and a write of a leaf on
+    /// disk. Watchers still get the deletions in that order, unless there are too many for the history.
     /// </summary>
     private void ExpireByLeaves(ulong clock)
     {

@@ -16,7 +16,7 @@ internal sealed class KeyTree
     private readonly LeafIndex _byKey;
     private readonly SortedSet<int> _byTime;
 
-    /// <summary>The leaf of the last search, and the rank that it found there.</summary>
+    /// <summary>The leaf of the last search, and the index of the key within that leaf.</summary>
     private (int Leaf, int At) _cursor;
 
     /// <summary>
@@ -47,7 +47,7 @@ internal sealed class KeyTree
     /// <summary>When the next key expires; 0 for never.</summary>
     public ulong NextDue => _byTime.Count > 0 ? _leaves[_byTime.Min].Due : 0;
 
-    /// <summary>Searches a key, and prepares a <see cref="Put"/> of it.</summary>
+    /// <summary>Looks up a key, and leaves the cursor at its position for a following <see cref="Put"/>.</summary>
     public KeyEntry Find(scoped ReadOnlySpan<byte> key)
     {
         if (_leaves.Lacks(SeekLeaf(key), key))
@@ -89,7 +89,7 @@ internal sealed class KeyTree
         }
     }
 
-    /// <summary>The first key that is not less than a key.</summary>
+    /// <summary>Returns the first entry whose key is greater than or equal to <c>key</c>.</summary>
     public KeyEntry From(scoped ReadOnlySpan<byte> key)
     {
         Seek(key);
@@ -110,7 +110,9 @@ internal sealed class KeyTree
         return Current();
     }
 
-    /// <summary>Like <see cref="Next"/>, but passes the leaves within a prefix that have only expired keys, without reading them.</summary>
+    /// <summary>
+    /// Like <see cref="Next"/>, but skips the leaves within <c>prefix</c> whose keys have all expired, without reading them.
+    /// </summary>
     public KeyEntry Skip(ulong clock, scoped ReadOnlySpan<byte> prefix)
     {
         var leaf = _cursor.Leaf;
@@ -133,7 +135,9 @@ internal sealed class KeyTree
         return Current();
     }
 
-    /// <summary>The least of the keys that expire next. There must be one.</summary>
+    /// <summary>
+    /// Returns the key that expires first, or the smallest such key if there is a tie. At least one key must have an expiry.
+    /// </summary>
     public KeyEntry FirstDue()
     {
         Invariant.Check(_byTime.Count > 0);
@@ -149,7 +153,7 @@ internal sealed class KeyTree
         throw new InvariantException("a leaf has no key with its time");
     }
 
-    /// <summary>A key whose time is over, from the leaf of the last change if that has one. There must be one.</summary>
+    /// <summary>Returns an expired key, preferably from the cursor's leaf. At least one key must have expired.</summary>
     public KeyEntry NearDue(ulong clock)
     {
         foreach (var entry in Enter(_leaves[_cursor.Leaf].Due is > 0 and var due && due <= clock ? _cursor.Leaf : _byTime.Min))
@@ -163,7 +167,7 @@ internal sealed class KeyTree
         throw new InvariantException("a leaf that is due has no expired key");
     }
 
-    /// <summary>The key whose large value is in a record; none if that was freed.</summary>
+    /// <summary>Returns the key whose large value is stored at this position of a chunk; an empty entry if the value was freed.</summary>
     public KeyEntry OwnerOf(int chunk, int start)
     {
         foreach (var entry in _large.OwnerOf(chunk, start) is > 0 and var leaf ? Enter(leaf) : default)
@@ -177,7 +181,7 @@ internal sealed class KeyTree
         return default;
     }
 
-    /// <summary>Adds or replaces the key of the <see cref="Find"/> just before, without another search.</summary>
+    /// <summary>Adds or replaces a key without searching. The caller must have just called <see cref="Find"/> with the same key.</summary>
     /// <returns>False if its large value belongs to another key.</returns>
     [SkipLocalsInit]
     public bool Put(ReadOnlySpan<byte> key, KeyRecord record, ReadOnlySpan<byte> small)
@@ -245,7 +249,9 @@ internal sealed class KeyTree
         _ = TryJoin(_leaves[leaf].Previous, leaf) || TryJoin(leaf, _leaves[leaf].Next);
     }
 
-    /// <summary>Moves the cursor to the first key of a leaf that is not less than a key. Returns the key if it is there.</summary>
+    /// <summary>
+    /// Moves the cursor to where <c>key</c> is or would be inserted. Returns its entry, or an empty entry if it is absent.
+    /// </summary>
     private KeyEntry Seek(scoped ReadOnlySpan<byte> key)
     {
         SeekLeaf(key);
@@ -261,7 +267,9 @@ internal sealed class KeyTree
         return _cursor.Leaf;
     }
 
-    /// <summary>The rest of <see cref="Seek"/> after <see cref="SeekLeaf"/>.</summary>
+    /// <summary>
+    /// Finds a key within the leaf that <see cref="SeekLeaf"/> has chosen. This is the second half of <see cref="Seek"/>.
+    /// </summary>
     private KeyEntry SeekInLeaf(scoped ReadOnlySpan<byte> key)
     {
         var page = _leaves.Read(_cursor.Leaf);
@@ -377,7 +385,7 @@ internal sealed class KeyTree
         return true;
     }
 
-    /// <summary>Moves the keys of a leaf from a rank on to the end of another one.</summary>
+    /// <summary>Moves the keys of leaf <c>from</c>, from index <c>start</c> on, to the end of leaf <c>to</c>.</summary>
     private void Move(int from, int start, int to)
     {
         var page = _leaves.Read(from);
@@ -413,7 +421,9 @@ internal sealed class KeyTree
         }
     }
 
-    /// <summary>The earliest expiry of the keys of a leaf, none of which expires before a limit; 0 for never.</summary>
+    /// <summary>
+    /// The earliest expiry of a leaf's keys; 0 if none expires. <c>limit</c> is a known lower bound, at which the search stops early.
+    /// </summary>
     private ulong DueOf(int leaf, ulong limit = 1)
     {
         var due = 0UL;
@@ -426,7 +436,7 @@ internal sealed class KeyTree
         return due;
     }
 
-    /// <summary>The latest end of the keys of a leaf, none of which ends after a limit.</summary>
+    /// <summary>The latest expiry of a leaf's keys. <c>limit</c> is a known upper bound, at which the search stops early.</summary>
     private ulong EndOf(int leaf, ulong limit)
     {
         var end = 0UL;

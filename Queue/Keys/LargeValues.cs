@@ -5,12 +5,12 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The values of keys that are stored like payloads, and so can be on disk. Their records have the revision as offset.
-/// Invariant: each stored value has one entry in the table of owners.
+/// The values of keys that are stored like payloads, and so can be on disk. A value's record has the key's revision in place of a message
+/// offset. Invariant: each stored value has one entry in the table of owners.
 /// </summary>
 internal sealed class LargeValues(PayloadStore payloads)
 {
-    /// <summary>The queue in their records. No real one has this number.</summary>
+    /// <summary>The queue number in the records of large values. No real queue has it.</summary>
     public const int Queue = PayloadRecord.ValuesQueue;
 
     /// <summary>
@@ -27,21 +27,21 @@ internal sealed class LargeValues(PayloadStore payloads)
     public static bool Takes(ReadOnlySpan<byte> key, int length) =>
         length > QueueLimits.SmallValueBytesMax && !key.StartsWith(QueueLimits.ReservedNames);
 
-    /// <summary>The leaf of the key whose value is in a record; 0 if it was freed.</summary>
+    /// <summary>Returns the leaf with the key whose value is stored at this position of a chunk; 0 if the value was freed.</summary>
     public int OwnerOf(int chunk, int start) => _owners.GetValueOrDefault(Address(chunk, start));
 
-    /// <summary>Stores a copy of a value, for <see cref="Claim"/>.</summary>
+    /// <summary>Stores a copy of a value. The caller must then register its owner with <see cref="Claim"/>.</summary>
     public PayloadLocation Add(ulong revision, ReadOnlySpan<byte> value) => payloads.Add(Queue, revision, value, hasHeaders: false);
 
     /// <summary>Makes the leaf of a key the owner of its stored value.</summary>
-    /// <returns>False if that has another owner.</returns>
+    /// <returns>False if the value already has an owner.</returns>
     public bool Claim(int leaf, in KeyRecord record)
     {
         Invariant.Check(leaf > 0 && record is { Large.Length: > 0, SmallLength: 0 });
         return _owners.TryAdd(Address(record.Large.Chunk, record.Large.Start), leaf);
     }
 
-    /// <summary>Notes that a key has moved to another leaf. Its value may be small or freed.</summary>
+    /// <summary>Records that a key has moved to another leaf. Does nothing if its value is small or was freed.</summary>
     public void Pass(in KeyRecord record, int leaf)
     {
         if (record.Large.Length > 0 && OwnerOf(record.Large.Chunk, record.Large.Start) > 0)

@@ -5,11 +5,11 @@ namespace Wetware.Queue.Keys;
 
 /// <summary>
 /// A write-back cache of the leaves of the <see cref="KeyTree"/>, by their numbers, which start at 1. A leaf that is on disk collects its
-/// changes as deltas, so that one write serves several. Invariant: a leaf is listed if and only if its content is in memory.
+/// changes as deltas, so that one write serves several. Invariant: a leaf is in the LRU list if and only if its content is in memory.
 /// </summary>
 /// <param name="cold">Stores the evicted leaves.</param>
 /// <param name="leafBytes">The usual size of a page.</param>
-/// <param name="bytesMax">Returns the memory beyond which leaves are moved out.</param>
+/// <param name="bytesMax">Returns the memory limit in bytes, above which leaves are evicted.</param>
 internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesMax)
 {
     private readonly PagedArray<KeyLeaf> _leaves = new(0);
@@ -31,18 +31,18 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     /// </summary>
     private bool _isDamaged;
 
-    /// <summary>The most <see cref="KeyLeaf.Used"/> of a leaf with several keys.</summary>
+    /// <summary>The maximum <see cref="KeyLeaf.Used"/> of a leaf, in bytes. Only a leaf with a single key may exceed it.</summary>
     public int Room => leafBytes - LeafPage.HeaderBytes;
 
     /// <summary>Bytes of the contents and deltas in memory.</summary>
     public long BytesHeld => _pages.Bytes + _buffer.BytesHeld;
 
-    /// <summary>Bytes of memory that the leaves need without their contents, and without the first one.</summary>
+    /// <summary>The bytes of memory that the leaves need even when their contents are on disk. The first leaf is not counted.</summary>
     public long BytesNeeded { get; private set; } = -Limits.LeafOverheadBytes;
 
     public ref readonly KeyLeaf this[int number] => ref _leaves[number];
 
-    /// <summary>A leaf, for writing its links and its time.</summary>
+    /// <summary>Returns a writable reference to a leaf, for changing its links and expiry times.</summary>
     public ref KeyLeaf Own(int number) => ref _leaves.Own(number);
 
     /// <summary>Adds an empty leaf, and returns its number.</summary>
@@ -130,7 +130,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return true;
     }
 
-    /// <summary>Adds an entry at the rank of its key, or replaces the one there. It must not lie in this leaf.</summary>
+    /// <summary>Inserts an entry at <c>index</c>, or replaces the entry there. The span must not point into this leaf.</summary>
     /// <exception cref="IOException">The leaf cannot be read from the disk.</exception>
     public void Put(int number, int index, bool isNew, ReadOnlySpan<byte> entry)
     {
@@ -153,7 +153,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         NoteChange(ref Own(number), used, entry, isRemoval: false);
     }
 
-    /// <summary>Removes the key of a rank.</summary>
+    /// <summary>Removes the key at <c>index</c> from a leaf.</summary>
     /// <exception cref="IOException">The leaf cannot be read from the disk.</exception>
     public void Delete(int number, int index)
     {
@@ -170,7 +170,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
     }
 
-    /// <summary>Moves the keys of a leaf from a rank on to the end of another one.</summary>
+    /// <summary>Moves the keys of leaf <c>from</c>, from index <c>start</c> on, to the end of leaf <c>to</c>.</summary>
     /// <exception cref="IOException">A leaf cannot be read from the disk.</exception>
     public void Move(int from, int start, int to)
     {
@@ -186,7 +186,9 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         _ = Rebuild(from, _leaves[from].Used - moved, source, start);
     }
 
-    /// <summary>Moves leaves and deltas out of memory until the others fit. That takes no time unless they have grown.</summary>
+    /// <summary>
+    /// Evicts leaves and flushes deltas until the cache is within its budget. Returns at once unless the cache has grown.
+    /// </summary>
     public void Shrink()
     {
         if (_hasGrown)
@@ -211,7 +213,9 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return left == 0;
     }
 
-    /// <summary>Returns a version that no leaf exceeds, and that each later change does exceed.</summary>
+    /// <summary>
+    /// Returns the current version and starts the next one. So a leaf has a higher version than the result only if it changes later.
+    /// </summary>
     public int EndVersion() => _version++;
 
     /// <summary>Returns a copy that another thread can read until <see cref="Release"/>.</summary>
@@ -250,7 +254,9 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return new(_leaves[number].Bytes);
     }
 
-    /// <summary>Gives a leaf a new page with the first keys of its old one, and with room for a size.</summary>
+    /// <summary>
+    /// Gives a leaf a new page with room for <c>used</c> bytes, and copies the first <c>count</c> keys of the old page into it.
+    /// </summary>
     private LeafWriter Rebuild(int number, int used, LeafPage old, int count)
     {
         ref var leaf = ref Own(number);
@@ -268,7 +274,10 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         return writer;
     }
 
-    /// <summary>Sets the size of a leaf in memory, and keeps its block valid or frees it.</summary>
+    /// <summary>
+    /// Records a change of a leaf in memory, and its new size. If the leaf has a block on disk, the change is added as a delta. If that
+    /// fails, the outdated block is freed.
+    /// </summary>
     private void NoteChange(ref KeyLeaf leaf, int used, ReadOnlySpan<byte> change, bool isRemoval)
     {
         if (leaf.Block != 0)

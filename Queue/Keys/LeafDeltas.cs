@@ -6,8 +6,8 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The changes of a leaf since its block was written, oldest first. Each is an entry after its length, or a removed key after the negative
-/// of its length.
+/// The changes of a leaf since its block was written to disk, oldest first. A put is stored as a length followed by the entry. A removal is
+/// stored as a negated length followed by the key.
 /// </summary>
 internal struct LeafDeltas
 {
@@ -17,9 +17,9 @@ internal struct LeafDeltas
 
     public readonly int Bytes => _bytes.Count;
 
-    /// <param name="change">An entry, or a key.</param>
-    /// <param name="isRemoval">Whether it is a key.</param>
-    /// <param name="cells">Stores it.</param>
+    /// <param name="change">The new entry, or the removed key.</param>
+    /// <param name="isRemoval">Whether the change removes a key.</param>
+    /// <param name="cells">Allocates the memory for the change.</param>
     public void Add(ReadOnlySpan<byte> change, bool isRemoval, SlabAllocator cells)
     {
         var length = checked((short)(isRemoval ? -change.Length : change.Length));

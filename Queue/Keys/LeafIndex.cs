@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The numbers of the leaves in the order of their keys, with the sums of their costs: a B+ tree in memory. A full node is halved, and a
-/// node that loses a branch joins a sibling if they fit into three quarters of one.
+/// The numbers of the leaves in the order of their keys, with the sums of their costs (the bytes that count towards quotas): a B+ tree in
+/// memory. A full node is split in half, and a node that loses a branch joins a sibling if they fit into three quarters of a node.
 /// Invariant: no node is empty or full, and all leaves have the same depth.
 /// </summary>
 internal sealed class LeafIndex
@@ -36,7 +36,7 @@ internal sealed class LeafIndex
     /// <summary>Whether the index has more than a thousand leaves or so, which do not stay in the processor's cache.</summary>
     public bool IsLarge => _height > 2;
 
-    /// <summary>The leaf whose range has a key.</summary>
+    /// <summary>Returns the leaf whose key range contains <c>key</c>.</summary>
     public int Find(ReadOnlySpan<byte> key)
     {
         if (_likely != 0 && Covers(_likely, key))
@@ -50,7 +50,7 @@ internal sealed class LeafIndex
         return _last = leaf;
     }
 
-    /// <summary>The parent of the leaf of a key. That node itself is not read.</summary>
+    /// <summary>Returns the bottom-level node above the leaf for <c>key</c>, without touching that node's memory.</summary>
     public IndexNode FindBottom(ReadOnlySpan<byte> key)
     {
         var node = _root;
@@ -62,7 +62,7 @@ internal sealed class LeafIndex
         return node;
     }
 
-    /// <summary>The cost of the leaves before one.</summary>
+    /// <summary>The total cost of all leaves that precede <c>leaf</c>.</summary>
     public long Before(int leaf)
     {
         var node = _leaves[leaf].Parent;
@@ -86,7 +86,7 @@ internal sealed class LeafIndex
         }
     }
 
-    /// <summary>Adds a leaf without a cost after another one.</summary>
+    /// <summary>Inserts <c>leaf</c> after <c>previous</c>. The new leaf's cost must be zero.</summary>
     public void Add(int previous, int leaf)
     {
         Invariant.Check(_leaves[leaf].Cost == 0);
@@ -102,7 +102,7 @@ internal sealed class LeafIndex
         }
     }
 
-    /// <summary>Removes a leaf without a cost. The one before it gets its range.</summary>
+    /// <summary>Removes a leaf, whose cost must be zero. The previous leaf takes over its key range.</summary>
     public void Remove(int leaf)
     {
         Invariant.Check(_leaves[leaf] is { Cost: 0, First.Length: > 0 });
@@ -153,7 +153,9 @@ internal sealed class LeafIndex
         _ = TryJoin(parent, place) || TryJoin(parent, place + 1);
     }
 
-    /// <summary>Joins a child with the one before it.</summary>
+    /// <summary>
+    /// Merges the child at index <c>place</c> into its left sibling. Returns false if either is missing or they are too large.
+    /// </summary>
     private static bool TryJoin(IndexNode parent, int place)
     {
         if (place == 0 || place == parent.Count || parent.ChildAt(place - 1)!.Count + parent.ChildAt(place)!.Count > JoinedBranchesMax)

@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The content of a leaf as a slotted page: a header, a slot for each key in the order of the keys, a gap, and the entries in any order.
-/// A search reads the slots, and an insert moves only slots. Places count from the end, so a page without its gap is a page too, and that
-/// is what goes to the disk. <see cref="LeafWriter"/> changes a page.
+/// The content of a leaf as a slotted page: a header, a slot for each key in the order of the keys, a gap, and the entries in any order. A
+/// search reads the slots, and an insert moves only slots. Entry positions count from the end of the page, so the page stays valid when its
+/// gap is cut out. It is written to disk in that form. <see cref="LeafWriter"/> changes a page.
 /// </summary>
 /// <param name="bytes">The whole page; empty for one without keys.</param>
 internal readonly ref struct LeafPage(ReadOnlySpan<byte> bytes)
@@ -19,14 +19,14 @@ internal readonly ref struct LeafPage(ReadOnlySpan<byte> bytes)
 
     public int Count => _bytes.IsEmpty ? 0 : Fields.Count;
 
-    /// <summary>The bytes that all keys start with. They can have more in common.</summary>
+    /// <summary>A prefix that all keys of the page share, but not necessarily the longest one.</summary>
     public ReadOnlySpan<byte> Prefix => this[0].Key[..Fields.PrefixLength];
 
     private ref readonly Header Fields => ref MemoryMarshal.AsRef<Header>(_bytes);
 
     private ReadOnlySpan<Slot> Slots => MemoryMarshal.Cast<byte, Slot>(_bytes.Slice(HeaderBytes, Count * SlotBytes));
 
-    /// <summary>A key by its rank; none after the last one.</summary>
+    /// <summary>The entry at an index in key order; an empty entry for the index after the last key.</summary>
     public KeyEntry this[int index] => index == Count ? default : new(_bytes[StartOf(index)..]);
 
     /// <summary>The bytes that an entry of some length takes in a page.</summary>
@@ -41,7 +41,7 @@ internal readonly ref struct LeafPage(ReadOnlySpan<byte> bytes)
     /// <summary>The position of an entry in the page.</summary>
     public int StartOf(int index) => _bytes.Length - (Slots[index].Distance is > 0 and var distance ? distance : Fields.HeapBytes);
 
-    /// <summary>Returns whether it has a key, and the rank of the first key that is not less.</summary>
+    /// <summary>Returns whether the page contains <c>key</c>. <c>index</c> is where the key is, or where it would be inserted.</summary>
     public bool Search(scoped ReadOnlySpan<byte> key, out int index)
     {
         index = 0;
@@ -87,7 +87,9 @@ internal readonly ref struct LeafPage(ReadOnlySpan<byte> bytes)
     }
 
     /// <param name="Head">See <see cref="HeadOf"/>. It decides most comparisons without a look at the entry.</param>
-    /// <param name="Distance">From the start of the entry to the end of the page; 0 for an entry of 64 KiB or more, which is alone.</param>
+    /// <param name="Distance">
+    /// From the start of the entry to the end of the page; 0 for an entry of 64 KiB or more, which has a page to itself.
+    /// </param>
     internal readonly record struct Slot(ushort Head, ushort Distance);
 
     internal ref struct Enumerator(LeafPage page)

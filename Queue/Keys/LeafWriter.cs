@@ -23,14 +23,14 @@ internal readonly ref struct LeafWriter(Span<byte> bytes)
 
     private int GapBytes => _bytes.Length - GapStart - Fields.HeapBytes;
 
-    /// <summary>Makes a page without keys in memory with any content.</summary>
+    /// <summary>Initializes a buffer as an empty page. The buffer need not be zeroed.</summary>
     public static LeafWriter Clear(Span<byte> bytes)
     {
         bytes[..HeaderBytes].Clear();
         return new(bytes);
     }
 
-    /// <summary>Copies a page with keys to other memory, in which it can have another gap.</summary>
+    /// <summary>Copies a non-empty page to another buffer. The free gap in the page grows or shrinks to fit that buffer.</summary>
     public static LeafWriter Copy(LeafPage source, Span<byte> bytes)
     {
         source.Bytes[..(HeaderBytes + (source.Count * SlotBytes))].CopyTo(bytes);
@@ -40,7 +40,7 @@ internal readonly ref struct LeafWriter(Span<byte> bytes)
         return writer;
     }
 
-    /// <summary>Adds a range of the keys of another page, which are greater than all of this one.</summary>
+    /// <summary>Appends a range of another page's keys. They must be greater than all keys of this page.</summary>
     public void Append(LeafPage source, int start, int end)
     {
         for (var i = start; i < end; i++)
@@ -49,7 +49,7 @@ internal readonly ref struct LeafWriter(Span<byte> bytes)
         }
     }
 
-    /// <summary>Adds an entry at the rank of its key.</summary>
+    /// <summary>Inserts an entry at <c>index</c>, which must be its position in key order.</summary>
     public void Insert(int index, ReadOnlySpan<byte> entry)
     {
         if (GapBytes < SizeOf(entry.Length))

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Keys;
 
-/// <summary>A queue with indexes that grows by pages, and so never copies its items.</summary>
+/// <summary>A FIFO queue with access by index. It grows by adding pages, and so never copies its items.</summary>
 internal sealed class PagedQueue<T>
     where T : unmanaged
 {

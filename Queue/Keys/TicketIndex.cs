@@ -15,20 +15,27 @@ internal sealed class TicketIndex(KeyTable keys)
 {
     private const int IdBytes = 32;
 
-    /// <summary>A larger value is no ticket, and many of them would not fit into an answer.</summary>
+    /// <summary>
+    /// The maximum size of a ticket's value. A key with a larger value is not treated as a ticket, because many such keys would not fit
+    /// into an answer.
+    /// </summary>
     private const int ValueBytesMax = 2 << 10;
 
     /// <summary>The number of tickets at which a lock's order is cached. A lock with fewer is read again for each query.</summary>
     private const int CachedMin = 8;
 
-    /// <summary>Tickets of all kept locks, at about 200 bytes each. A lock with more keys gets a plain list.</summary>
+    /// <summary>
+    /// The maximum number of cached tickets of all locks, at about 200 bytes each. A lock with more tickets is not indexed, and its waiters
+    /// get an ordinary listing of its keys.
+    /// </summary>
     private const int TicketsMax = 32 << 10;
 
     private static readonly SearchValues<byte> s_idDigits = SearchValues.Create("0123456789abcdef"u8);
 
     private readonly LruCache<string, Order> _locks = new(TicketsMax);
 
-    // The last question to TokenAt, and its answer. After a change, all waiters of a semaphore ask the same.
+    // The arguments and result of the last TokenAt call. They are cached because, after a change, all waiters of a semaphore make the same
+    // call.
     private (byte[]? Prefix, int Place, ulong Revision, ulong? Token) _asked;
 
     /// <summary>

@@ -11,7 +11,7 @@ namespace Wetware.Queue.Keys;
 /// <param name="cacheBytes">Returns the memory for leaves and deltas together.</param>
 internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
 {
-    /// <summary>Eighths of the cache beyond which each new delta flushes a leaf.</summary>
+    /// <summary>When deltas take more than this many eighths of the cache, each new delta flushes a leaf.</summary>
     private const int FlushEighths = 5;
 
     /// <summary>
@@ -48,8 +48,8 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
     public void Measure() => _cacheBytes = cacheBytes();
 
     /// <summary>
-    /// Counts a read of a leaf from the disk. The load counts as mostly reads only after twice as many as there are leaves, so one scan of
-    /// all keys does not drain the buffer.
+    /// Counts a read of a leaf from the disk. The load counts as mostly reads only after twice as many reads as there are leaves, so one
+    /// scan of all keys does not drain the buffer.
     /// </summary>
     /// <param name="leaves">The number of leaves.</param>
     public void CountRead(int leaves)
@@ -71,7 +71,7 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
         _isMostlyRead &= _reads > 0;
     }
 
-    /// <summary>Whether a leaf can have another delta that adds so many bytes.</summary>
+    /// <summary>Whether a leaf may take another delta of the given size.</summary>
     public bool Accepts(in LeafDeltas deltas, int bytes) =>
         deltas.Count < Limits.LeafDeltasMax
         && deltas.Bytes + bytes <= leafBytes

@@ -33,7 +33,7 @@ internal static class ClockChanges
         if (grace > 0 && before > 0 && Math.Min(started, state.Clock) >= before + ClockState.GapMin)
         {
             EndGrace(state);
-            // The gap is one millisecond short, so that postponed messages still have earlier times than new ones.
+            // Subtract one millisecond from the gap, so that old messages, whose times move forward by the gap, stay older than new ones.
             BeginGrace(state, state.Clock - before - 1, Math.Min(grace, QueueLimits.TimeToLiveMillisecondsMax));
         }
     }
@@ -68,7 +68,8 @@ internal static class ClockChanges
         ShiftExpiries(state, (long)gap);
         foreach (var queue in state.Queues.All)
         {
-            // Dedupe keys from before and after the gap share one set, so the end of the grace period cannot undo their postponement.
+            // Postpone the expiry of dedupe keys too. Unlike other expiries, this is not undone after the grace period, because keys from
+            // before and after the gap share one set.
             if (queue is { IsServing: true, Keys: { Since: > 0 } keys })
             {
                 keys.RestoreSince(keys.Since + gap);

@@ -9,7 +9,7 @@ internal static class FairShare
     /// <summary>Gives each queue with work an equal part of the rest of the step.</summary>
     /// <param name="state">The state. Its clock decides which queue is first, because the step can end before the last one.</param>
     /// <param name="queues">The queues, in the same order on all replicas.</param>
-    /// <param name="step">The items of the step.</param>
+    /// <param name="step">The budget, as a number of work items.</param>
     /// <param name="hasWork">Whether a queue has work.</param>
     /// <param name="work">Does about the given number of items of a queue's work, and returns how many it has done.</param>
     public static void Run(

@@ -5,7 +5,7 @@ namespace Wetware.Queue.Machine;
 
 /// <summary>
 /// Remembers the replies to commands with idempotency keys, in reserved keys with a time to live. A command sees only whether a record
-/// exists: its value can be damaged on one replica, so the client's node reads that with a query.
+/// exists: the record's value can be damaged on one replica, so the client's node reads the value with a separate query.
 /// </summary>
 internal sealed class IdempotencyRecords(QueueState state)
 {
@@ -32,7 +32,7 @@ internal sealed class IdempotencyRecords(QueueState state)
             return QueueStatus.Ok;
         }
 
-        // The record needs room after whatever the command adds.
+        // Reserve room for the record, assuming that the command itself adds the maximum number of keys and bytes.
         if (
             state.Keys.Count + QueueLimits.OperationsMax >= QueueLimits.KeyValuesMax
             || state.Keys.Bytes + (2L * QueueLimits.CommandBytesMax) > QueueLimits.KeyValueBytesTotalMax

@@ -89,7 +89,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     }
 
     /// <summary>Rewrites the reply to the last lease with its payloads, after the session has stored the version without them.</summary>
-    /// <param name="isAwaited">Whether a client waits for the reply on this replica. Otherwise, no payload is read.</param>
+    /// <param name="isAwaited">Whether a client waits for the reply on this replica. If none does, no payload is read.</param>
     public void AddPayloads(bool isAwaited)
     {
         if (_pending > 0 && isAwaited)
@@ -157,8 +157,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     }
 
     /// <summary>
-    /// Reads a message. At level 1, zeros stand for a damaged one: the length of a kept reply decides when sessions end, so it must be the
-    /// same on all replicas.
+    /// Reads a message, and returns false if it is damaged. At cluster level 1, a damaged message is replaced by zeros of the same length.
+    /// The sizes of stored replies decide when sessions are evicted, so they must be equal on all replicas.
     /// </summary>
     private bool TryRead(int slot, out Content content)
     {

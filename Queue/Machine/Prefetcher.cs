@@ -33,7 +33,7 @@ internal static class Prefetcher
         var count = Math.Min(command.LeaseCount, QueueLimits.LeaseCountMax);
         var room = command.LeaseBytesMax;
 
-        // The loop also requests the page of the message after the last one, whose link the lease changes.
+        // The loop also prefetches the page of the first message that is not leased, because the lease updates that message's list link.
         for (var slot = queue.First; slot != 0 && state.Messages.Prefetch(slot) && count > 0 && room > 0; count--)
         {
             var message = state.Messages.Read(slot);
@@ -65,7 +65,7 @@ internal static class Prefetcher
         state.Keys.Leaves.PrefetchFlushes(keys);
     }
 
-    /// <returns>The number of keys that they change.</returns>
+    /// <returns>The number of keys that the operations change.</returns>
     private static int RequestOperations(QueueState state, StructListReader<Wire.Operation.Reader> operations)
     {
         var changes = 0;

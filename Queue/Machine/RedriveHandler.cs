@@ -73,7 +73,7 @@ internal sealed class RedriveHandler(QueueState state, ReplyWriter reply)
         }
     }
 
-    /// <returns>The slot of a message from the source that is not leased; otherwise 0.</returns>
+    /// <returns>The slot of the dead letter at this offset; 0 if it is missing, is leased, or came from another source queue.</returns>
     private int FindLetter(LiveQueue queue, ulong offset, LiveQueue source) =>
         DeadLetterLedger.Find(queue, offset)?.IsFrom(source) == true
         && offset >= Retention.FirstVisible(state, queue)

@@ -51,8 +51,8 @@ internal static class TimerProcessor
     }
 
     /// <summary>
-    /// Runs some overdue timers of a queue that a command uses. So its own clients pay for its backlog, and cannot add timers faster than
-    /// they run.
+    /// Runs some overdue timers of a queue that a command uses. The queue's own clients thus pay for its overdue work, and cannot add
+    /// timers faster than the timers are processed.
     /// </summary>
     public static void CatchUp(QueueState state, LiveQueue queue, int most)
     {

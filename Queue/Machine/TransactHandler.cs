@@ -197,8 +197,8 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     }
 
     /// <summary>
-    /// Whether a key would register a queue of another Raft group under the name of a queue in this one. The expectation that the key is
-    /// absent then fails, so one transaction decides whether the name is free.
+    /// Whether a key would register a queue of another Raft group under the name of a queue in this one. If so, a condition that expects
+    /// the key to be absent fails. So a single transaction checks both kinds of name conflict.
     /// </summary>
     private bool IsNameTaken(ReadOnlySpan<byte> key) =>
         state.Level >= FeatureLevel.IdempotencyInAllGroups

@@ -252,7 +252,10 @@ internal sealed class Transaction(QueueState state)
             : QueueStatus.Ok;
     }
 
-    /// <summary>Counts a new message towards the limit of its queue. A key counts once in a transaction.</summary>
+    /// <summary>
+    /// Counts a new message towards its queue's lifetime limit on accepted messages, and returns false if that is exceeded. Messages of one
+    /// transaction with the same dedupe key count once.
+    /// </summary>
     private bool TryCount(LiveQueue queue, bool hasKey)
     {
         if (queue.Options.AcceptedMax == 0 || state.Level < FeatureLevel.WholeTransactions || !queue.IsOfClients)

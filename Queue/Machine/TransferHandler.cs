@@ -96,7 +96,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             case TransferStep.Release:
                 return Delete(queue, QueuePhase.Leaving, QueueLimits.PurgeCountMax);
             case TransferStep.Discard:
-                // In this step, From holds a key revision. This Raft group's revision must not be lower than it.
+                // In a Discard step, From holds a key revision. Raise this Raft group's revision to at least that value.
                 if (state.Level >= Protocol.FeatureLevel.RevisionGaps && wire.From > state.Keys.Revision)
                 {
                     Require(wire.From < long.MaxValue);
@@ -318,7 +318,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         _builder.Serve(queue);
     }
 
-    /// <summary>Checks a message, and lets its lease last for at least a grace period.</summary>
+    /// <summary>Validates a copied message. If it is leased, extends the lease so that at least <c>grace</c> milliseconds remain.</summary>
     private void Resume(LiveQueue queue, int slot, ulong grace)
     {
         var saved = SavedMessage.Of(state.Messages, slot);

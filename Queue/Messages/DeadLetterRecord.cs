@@ -13,7 +13,7 @@ namespace Wetware.Queue.Messages;
 /// <param name="Time">When it died.</param>
 internal sealed record DeadLetterRecord(byte[] Source, ulong Offset, uint Attempts, byte[] Error, ulong Time)
 {
-    /// <summary>What it counts towards <see cref="Limits.DeadLetterBytesMax"/>.</summary>
+    /// <summary>The bytes that this record counts towards <see cref="Limits.DeadLetterBytesMax"/>.</summary>
     public int Bytes => Limits.DeadLetterBytes + Error.Length;
 
     /// <summary>The length of its message. Not replicated.</summary>
@@ -21,7 +21,9 @@ internal sealed record DeadLetterRecord(byte[] Source, ulong Offset, uint Attemp
 
     public ulong Hash => StateHash.Mix(StateHash.Mix(StateHash.Of(Source) ^ Offset, Attempts) ^ Time, StateHash.Of(Error));
 
-    /// <summary>The start of an error that a record keeps: whole characters, up to the limit or the first invalid byte.</summary>
+    /// <summary>
+    /// Truncates a UTF-8 error text for a record. It cuts at a character boundary, at the size limit or the first invalid byte.
+    /// </summary>
     public static byte[] Shorten(ReadOnlySpan<byte> error)
     {
         Span<char> text = stackalloc char[QueueLimits.ErrorBytesMax];

@@ -3,13 +3,13 @@ namespace Wetware.Queue.Messages;
 /// <summary>How often a message was leased.</summary>
 /// <param name="Lease">The number of its last lease; 0 if it was never leased.</param>
 /// <param name="Attempts">The number of leases that count towards the queue's limit on attempts.</param>
-/// <param name="Mark">What it means if its lease expires.</param>
+/// <param name="Mark">Decides whether an expiry of the lease counts as an attempt.</param>
 internal readonly record struct DeliveryCount(uint Lease, uint Attempts, LeaseMark Mark = LeaseMark.None)
 {
     /// <summary>The bits of <see cref="Packed"/> that the mark takes.</summary>
     public const int MarkBits = 2;
 
-    /// <summary>The count of attempts stops here.</summary>
+    /// <summary>The maximum count of attempts. Further attempts leave the count unchanged.</summary>
     public const uint AttemptsMax = uint.MaxValue >> MarkBits;
 
     /// <summary>

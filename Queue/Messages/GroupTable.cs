@@ -19,7 +19,8 @@ internal sealed class GroupTable(MessageStore messages)
     private int _count;
 
     /// <summary>
-    /// The slot (the number in the message store) of a group's message that is waiting, or of one that is not; 0 if there is none.
+    /// Returns the slot (the number in the message store) of the group's waiting message if <c>isWaiting</c> is set, and otherwise of its
+    /// active message. Returns 0 if the table has no such message.
     /// </summary>
     public int Find(ulong group, bool isWaiting)
     {
@@ -77,7 +78,7 @@ internal sealed class GroupTable(MessageStore messages)
         return ref _buckets[number < _buckets.Count ? number : number - bit];
     }
 
-    /// <returns>The slot that followed it in its old bucket.</returns>
+    /// <returns>The slot that followed <c>slot</c> in its old bucket.</returns>
     private int Chain(int slot)
     {
         ref var link = ref messages.Link(slot);

@@ -36,7 +36,7 @@ internal sealed class MessageGroups(MessageStore messages)
     }
 
     /// <summary>Removes the message that leads a group.</summary>
-    /// <returns>The slot of the next one, which leads now; 0 if there is none.</returns>
+    /// <returns>The slot of the group's next message, which takes the lead; 0 if there is none.</returns>
     public int Pass(ulong group, int slot)
     {
         _table.Remove(slot);

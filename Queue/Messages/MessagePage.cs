@@ -19,7 +19,7 @@ internal sealed class MessagePage
     /// <summary>A closed page is compacted into smaller arrays when less than one in this many of its places is used.</summary>
     private const int ThinPart = 8;
 
-    /// <summary>Bytes of this object, of the heads of its arrays, and of the references to it.</summary>
+    /// <summary>The fixed memory of a page in bytes: this object, the headers of its arrays, and the references to it.</summary>
     private const int OverheadBytes = 280;
 
     /// <summary>The page's handle in the LRU list of the <see cref="MessagePager"/>. A copy of the page inherits it.</summary>
@@ -34,10 +34,15 @@ internal sealed class MessagePage
     private ulong[]? _expiries;
     private GroupLink[]? _links;
 
-    /// <summary>The lower 16 bits of both numbers of <see cref="DeliveryCount"/>. The mark is below the attempts.</summary>
+    /// <summary>
+    /// For each message, the low 16 bits of the lease number and of the attempts (<see cref="DeliveryCount"/>). The lease mark takes the
+    /// lowest two bits of the attempts field.
+    /// </summary>
     private uint[]? _tries;
 
-    /// <summary>The upper 16 bits of both numbers of <see cref="DeliveryCount"/>, which are rarely needed.</summary>
+    /// <summary>
+    /// For each message, the high 16 bits of the lease number and of the attempts (<see cref="DeliveryCount"/>). They are rarely needed.
+    /// </summary>
     private uint[]? _manyTries;
 
     /// <summary>For a compacted page: the position in the arrays for each index. Null for a full-size page.</summary>
@@ -55,7 +60,7 @@ internal sealed class MessagePage
 
     public int Count { get; private set; }
 
-    /// <summary>Bytes of memory.</summary>
+    /// <summary>The memory that the page takes, in bytes.</summary>
     public int Bytes { get; private set; } = OverheadBytes + (Length * Unsafe.SizeOf<Message>());
 
     /// <summary>Whether the page takes no more messages, because later messages of the queue are on another page.</summary>
@@ -64,10 +69,14 @@ internal sealed class MessagePage
     /// <summary>Whether the page has its full size, so that it can be reused once it is empty.</summary>
     public bool IsWhole => _places is null;
 
-    /// <summary>Whether <see cref="Thin"/> would save an eighth of its room.</summary>
+    /// <summary>
+    /// Whether the page is closed, and compacting it with <see cref="Thin"/> would free more than an eighth of its places.
+    /// </summary>
     public bool IsLoose => IsClosed && Count + 1 < _messages.Length - (_messages.Length / ThinPart);
 
-    /// <summary>The places from an index on, if the page is whole and no message of it has an expiry or a group; otherwise empty.</summary>
+    /// <summary>
+    /// The entries from <c>index</c> to the end of the page; empty if the page is compacted or has a column for expiries or groups.
+    /// </summary>
     public Span<Message> PlainFrom(int index) => IsWhole && _expiries is null && _links is null ? _messages.AsSpan(index) : default;
 
     public ref Message this[int index] => ref _messages[PlaceOf(index)];
@@ -147,7 +156,7 @@ internal sealed class MessagePage
         }
     }
 
-    /// <summary>The index of the first message at or after another index; -1 if there is none.</summary>
+    /// <summary>The index of the first message at or after <c>index</c>; -1 if there is none.</summary>
     public int FindFrom(int index)
     {
         for (var i = Math.Max(index, _least); i < Length; i++)
@@ -164,7 +173,7 @@ internal sealed class MessagePage
     /// <summary>Moves the messages to arrays without gaps. References to them become invalid.</summary>
     public void Thin()
     {
-        // Place 0 stays empty, for all indexes without a message.
+        // Place 0 stays empty. All indexes without a message map to it.
         Span<byte> before = stackalloc byte[Count];
         var (places, used) = (new byte[Length], 0);
         for (var i = FindFrom(0); i >= 0; i = FindFrom(i + 1))
@@ -180,7 +189,7 @@ internal sealed class MessagePage
     }
 
     /// <summary>Serializes the page for eviction: each array after its length. Only this process reads the result.</summary>
-    /// <returns>Its length, which is less than <see cref="Bytes"/>.</returns>
+    /// <returns>The number of bytes written, which is less than <see cref="Bytes"/>.</returns>
     public int Save(Span<byte> image)
     {
         var rest = Write(Write(Write(image, _places), _messages), _expiries);

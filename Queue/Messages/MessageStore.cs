@@ -27,11 +27,12 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     private int _lastPage;
 
     /// <summary>
-    /// Counts the freezes and loads. A page with the current generation was already changed since, so further changes need no bookkeeping.
+    /// Counts the freezes and loads. A page with the current generation has already changed since the last of them, so further changes need
+    /// no bookkeeping.
     /// </summary>
     private long _generation = 1;
 
-    /// <summary>The page that <see cref="Compact"/> has seen last, and the number of pages that it has still to see.</summary>
+    /// <summary>The page that <see cref="Compact"/> examined last. The next field counts the pages that it still has to examine.</summary>
     private int _swept;
     private int _unswept;
 

@@ -6,8 +6,8 @@ namespace Wetware.Queue.Messages;
 
 /// <summary>
 /// Finds a queue's messages by offset, in a ring of pages from the oldest live offset to the newest. Empty pages are released, so an old
-/// message that is followed by millions of acked ones costs four bytes for each page of them.
-/// Invariant: the first page of the ring is never empty, except when it is the only one.
+/// message that is followed by millions of acked ones costs four bytes for each page of acked messages. Invariant: the first page of the
+/// ring is never empty, except when it is the only one.
 /// </summary>
 internal sealed class OffsetIndex(MessageStore messages, int queue)
 {
@@ -24,7 +24,7 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
 
     /// <summary>Adds messages at consecutive offsets, as far as the page of the first one reaches.</summary>
     /// <param name="offset">The offset of the first.</param>
-    /// <param name="most">How many there are.</param>
+    /// <param name="most">The maximum number of messages to add.</param>
     /// <param name="slot">The slot of the first. The others follow it.</param>
     /// <returns>The messages, at least one, whose fields are cleared.</returns>
     public Span<Message> Add(ulong offset, int most, out int slot)

@@ -4,9 +4,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// When the messages of a queue were published: spans of consecutive messages, each not longer than a second or a hundredth of its age. So
-/// a year has less than three thousand spans.
-/// Invariant: times and offsets of the spans are ascending, and the first span begins at or before the oldest message.
+/// When the messages of a queue were published: spans of consecutive messages, each of which covers at most a second or, if that is more, a
+/// hundredth of its age. So a year has less than three thousand spans. Invariant: times and offsets of the spans are ascending, and the
+/// first span begins at or before the oldest message.
 /// </summary>
 internal sealed class Timeline
 {
@@ -85,8 +85,8 @@ internal sealed class Timeline
     }
 
     /// <summary>
-    /// Returns a copy in which the spans before a time are moved later. If one would then reach that time, it returns this timeline
-    /// unchanged.
+    /// Returns a copy in which the spans that end before <c>before</c> are moved later by <c>milliseconds</c>. If a moved span would reach
+    /// <c>before</c>, returns this timeline unchanged.
     /// </summary>
     public Timeline Postpone(ulong before, ulong milliseconds)
     {
@@ -109,7 +109,7 @@ internal sealed class Timeline
     /// <summary>Whether the time of a message is known.</summary>
     public bool Covers(ulong offset) => _spans.Count > 0 && _spans[0].Offset <= offset;
 
-    /// <summary>The first offset that can belong to a message of this time or later.</summary>
+    /// <summary>Returns the lowest offset whose message may have been published at or after <c>time</c>.</summary>
     /// <param name="time">The time.</param>
     /// <param name="next">The offset after the newest message.</param>
     public ulong FindFrom(ulong time, ulong next)

@@ -16,7 +16,7 @@ internal sealed class TimerHeap(MessageStore messages)
     /// <summary>The slot of the message that expires first. The heap must not be empty.</summary>
     public int First => _slots[0];
 
-    /// <summary>The time of that message; 0 if there is none.</summary>
+    /// <summary>When the first timer is due; 0 if the heap is empty.</summary>
     public ulong NextDue { get; private set; }
 
     /// <summary>The slots, in an order that differs between replicas.</summary>
@@ -24,7 +24,7 @@ internal sealed class TimerHeap(MessageStore messages)
 
     public void Clear() => (_slots, NextDue) = (new(), 0);
 
-    /// <summary>Adds a message, whose time is set.</summary>
+    /// <summary>Adds a message. Its deadline or expiry must already be set.</summary>
     public void Add(int slot)
     {
         var at = messages.DueOf(slot);

@@ -20,7 +20,7 @@ internal sealed class TimerSchedule
     /// <summary>The queue with the first timer. There must be one.</summary>
     public LiveQueue First => _heap[0].Queue;
 
-    /// <summary>Adds a message, whose time is set.</summary>
+    /// <summary>Adds the timer of a message. Its deadline or expiry must already be set.</summary>
     public void Add(LiveQueue queue, int slot)
     {
         queue.Timers.Add(slot);

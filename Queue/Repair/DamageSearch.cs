@@ -13,7 +13,7 @@ internal sealed class DamageSearch(QueueState state)
     /// <summary>The work that one step does, counted in messages and keys visited: about a millisecond.</summary>
     private const int EffortMax = 16 << 10;
 
-    /// <summary>The effort of one read from the disk. Each <see cref="BytesPerEffort"/> bytes add one more.</summary>
+    /// <summary>The work that one disk read counts as. Every <see cref="BytesPerEffort"/> bytes read add one more unit.</summary>
     private const int ReadEffort = 64;
     private const int BytesPerEffort = 256;
 

@@ -13,7 +13,7 @@ internal static class RecoveryMarks
     {
         foreach (var queue in state.Queues.All)
         {
-            // No client has used a queue that a split is still copying from another Raft group.
+            // Skip queues that a split is still copying from another Raft group, because no client has used them yet.
             if (state.Level >= Protocol.FeatureLevel.GroupRecovery && queue.Phase != QueuePhase.Arriving)
             {
                 queue.Recovery = new(queue.Recovery.Count + 1, queue.Accepted);

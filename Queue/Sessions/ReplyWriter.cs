@@ -82,7 +82,7 @@ internal sealed class ReplyWriter : IDisposable
     /// <param name="count">The number of its single operations.</param>
     /// <param name="stored">How many of them have stored a message.</param>
     /// <param name="first">The offset of the first message.</param>
-    /// <param name="others">The outcome of the others.</param>
+    /// <param name="others">The outcome of the operations that stored no message.</param>
     public void Outcomes(int index, int count, int stored, ulong first, OperationOutcome others)
     {
         Outcome(index, others, first);

@@ -7,9 +7,8 @@ namespace Wetware.Queue.Sessions;
 /// <summary>
 /// The command sessions, which make retries exactly-once (Ongaro 2014, section 6.3). A command with a session and a sequence number is
 /// executed once, and its reply is stored for retries. A session ends when it has been idle for too long. If there are too many sessions,
-/// the one that was idle longest ends. If there are too many bytes of replies, that happens in the account with the most.
-/// Commands of an ended session are rejected.
-/// Invariant: <c>_byUse</c> is ordered by last use.
+/// the one that was idle longest ends. If there are too many bytes of replies, the account with the most reply bytes loses its longest-idle
+/// sessions. Commands of an ended session are rejected. Invariant: <c>_byUse</c> is ordered by last use.
 /// </summary>
 internal sealed class SessionTable
 {
@@ -47,7 +46,7 @@ internal sealed class SessionTable
     /// <param name="clock">The replicated time.</param>
     /// <param name="secret">
     /// A random number from the client. The upper 40 bits of the session's number are taken from it, so that others cannot guess the number
-    /// and use the session. Without one, the number is the next one.
+    /// and use the session. If it is 0, the session gets the next sequential number.
     /// </param>
     /// <param name="account">Who opens it; 0 for the cluster itself.</param>
     public CommandSession Open(ulong clock, ulong secret = 0, uint account = 0)
@@ -141,7 +140,7 @@ internal sealed class SessionTable
     /// <inheritdoc cref="Arena.Trim"/>
     public void Trim() => _replies.Trim();
 
-    /// <summary>Sets the next number from a snapshot. The sessions follow, the longest idle first.</summary>
+    /// <summary>Restores the next session number from a snapshot. The caller then restores the sessions, the longest idle first.</summary>
     public void RestoreNextId(ulong nextId) => NextId = nextId;
 
     public CommandSession Restore(ulong id, ulong lastUsed, uint account)

@@ -13,7 +13,7 @@ internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, Lane
     /// <summary>Loads the backlog, after the lanes and messages of its queue.</summary>
     /// <param name="payloads">Finds the blocks.</param>
     /// <param name="version">The number of the snapshot's format.</param>
-    /// <param name="room">The slots that are left.</param>
+    /// <param name="room">The number of free slots in the message store, which limits the number of blocks.</param>
     public void Load(PayloadLoader payloads, int version, int room)
     {
         var (format, least) = (default(SavedMessageFormat), 0UL);

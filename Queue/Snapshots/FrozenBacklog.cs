@@ -4,7 +4,9 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>A copy of a backlog that any thread can read, and its part of a snapshot.</summary>
+/// <summary>
+/// A frozen copy of a backlog (the dedupe keys and waiting messages of a packed queue). Any thread can write it to a snapshot.
+/// </summary>
 internal sealed class FrozenBacklog(Backlog backlog)
 {
     public const int ListBytesMin = 24;
@@ -18,7 +20,10 @@ internal sealed class FrozenBacklog(Backlog backlog)
     private readonly ulong[] _counters = [backlog.Bytes, backlog.KeysAccepted, backlog.History];
     private readonly KeyValuePair<int, PackedList>[] _lists = [.. backlog.Lists];
 
-    /// <summary>About how many bytes <see cref="Save"/> would write. A key takes its tag, and a share of the newest keys.</summary>
+    /// <summary>
+    /// About how many bytes <see cref="Save"/> would write. Each dedupe key counts with its 16-bit tag, plus a share of the keys that are
+    /// not in blocks yet.
+    /// </summary>
     public static long Measure(Backlog backlog) =>
         backlog.TailBytes + (3L * backlog.Keys.Count) + (8L * backlog.Blocks.Count) + ((long)ListBytesMin * backlog.Lists.Count);
 

@@ -24,7 +24,7 @@ internal sealed class FrozenQueue(LiveQueue queue)
     /// <summary>See <see cref="QueueIndexBuilder.Done"/>.</summary>
     public readonly ulong Opened = queue.Opening?.Done ?? 0;
 
-    /// <summary>The newer and the older keys; empty if it does not detect duplicates.</summary>
+    /// <summary>The newer and the older set of dedupe keys; empty if the queue does not detect duplicates.</summary>
     public readonly FrozenKeys[] Keys = queue.Keys is { } keys ? [new(keys.New), new(keys.Old)] : [];
 
     /// <summary>Ends the use of this copy.</summary>

@@ -68,13 +68,16 @@ internal sealed record FrozenState(
         );
     }
 
-    /// <summary>The numbers of a queue's pages in the order of their offsets. Blocks have the negative number.</summary>
+    /// <summary>
+    /// The numbers of a queue's pages in the order of their offsets. For the pages of a packed queue's blocks, pass the negated queue
+    /// number.
+    /// </summary>
     public IEnumerable<int> NumbersOf(int queue) => PageNumbers[queue];
 
     /// <summary>The first offset of a page.</summary>
     public ulong FirstOf(int page) => Messages[page]?.First ?? ColdPages[page].First;
 
-    /// <summary>Some pages, each valid until the next.</summary>
+    /// <summary>Reads the pages with the given numbers. Each page is valid only until the next one is read.</summary>
     /// <exception cref="IOException">One cannot be read from the disk.</exception>
     public IEnumerable<MessagePage> Read(IEnumerable<int> numbers)
     {

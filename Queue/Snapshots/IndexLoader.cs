@@ -21,10 +21,10 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
     private readonly List<(IndexRange Range, IndexPart Part)> _parts = [];
     private readonly (RecordLocation Record, bool HasHeaders)[] _places = new (RecordLocation, bool)[MessagePage.Length];
 
-    /// <summary>The first offset of the queue that is being read; the largest number before its first message.</summary>
+    /// <summary>The offset of the first message of the queue being read; <c>ulong.MaxValue</c> until a message is read.</summary>
     private ulong _first;
 
-    /// <summary>The offset after its last message so far.</summary>
+    /// <summary>The offset after the last message read so far, and so the lowest valid offset for the next message.</summary>
     private ulong _least;
 
     private bool HasPayloadsFirst => version >= 4;
@@ -32,7 +32,7 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
     /// <summary>Releases the parts that the state has not taken.</summary>
     public void Dispose() => _parts.ForEach(static loaded => loaded.Part.File.Dispose());
 
-    /// <summary>Reads the messages of a queue, and puts them in their lines if it is in service.</summary>
+    /// <summary>Reads the messages of a queue. If the queue is in service, also builds its ready lists, groups and timers.</summary>
     public void Load(LiveQueue queue)
     {
         _first = ulong.MaxValue;
@@ -65,7 +65,7 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
         _parts.Clear();
     }
 
-    /// <returns>The number of its messages.</returns>
+    /// <returns>The number of messages in the range.</returns>
     private uint LoadRange(LiveQueue queue, uint most)
     {
         var count = fields.UInt32();
@@ -126,7 +126,8 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
 
     /// <summary>
     /// Loads the following messages in bulk, a page at a time, as long as they are ready, never leased, and consecutive in offset, order
-    /// and location. The loops over all messages are optimized at once, because the runtime recompiles nothing while a process starts.
+    /// and location. The loops over all messages use AggressiveOptimization, because tiered compilation does not recompile methods while a
+    /// process starts.
     /// </summary>
     /// <returns>Their number.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -13,7 +13,7 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="chunks">For each chunk, its name in the snapshot; 0 if it is not there.</param>
 internal sealed class IndexWriter(FrozenState state, uint[] chunks)
 {
-    /// <summary>A range gets no file of its own if less than one in so many of its offsets has a message.</summary>
+    /// <summary>A range gets no file of its own if fewer than 1/N of its offsets have a message, where N is this value.</summary>
     private const int SparsePart = 16;
 
     private readonly Dictionary<IndexRange, (int Count, int Bytes)> _shared = [];
@@ -107,7 +107,7 @@ internal sealed class IndexWriter(FrozenState state, uint[] chunks)
         return new IndexPart(output.WritePart(SnapshotParts.Seal(_encoded)), count);
     }
 
-    /// <returns>The number of messages, and whether all their payloads are in whole chunks.</returns>
+    /// <returns>The number of messages, and whether all their payloads are in chunks that the snapshot includes as files.</returns>
     private (int Count, bool IsInChunks) Encode(IEnumerable<int> pages)
     {
         var format = default(SavedMessageFormat);
@@ -122,7 +122,7 @@ internal sealed class IndexWriter(FrozenState state, uint[] chunks)
         return (count, isInChunks);
     }
 
-    /// <returns>Whether all payloads of the page are in whole chunks.</returns>
+    /// <returns>Whether all payloads of the page are in chunks that the snapshot includes as files.</returns>
     private bool Encode(MessagePage page, ref SavedMessageFormat format)
     {
         var room = _encoded.GetSpan(page.Count * SavedMessageFormat.BytesMax);

@@ -20,10 +20,10 @@ internal sealed class KeyLoader(SnapshotReader fields, SnapshotParts parts, int 
     private byte[] _previous = [];
     private ulong _revision;
 
-    /// <summary>Whether the next key is the first of a part, or the first after one.</summary>
+    /// <summary>Whether the next key must start a new leaf, because it is the first key of a part or the first after a part.</summary>
     private bool _startsLeaf;
 
-    /// <summary>The leaf that was started last for that reason.</summary>
+    /// <summary>The leaf that was last started at the boundary of a part.</summary>
     private int _started;
 
     private bool HasLargeValues => version >= 7;
@@ -55,7 +55,7 @@ internal sealed class KeyLoader(SnapshotReader fields, SnapshotParts parts, int 
         state.KeyParts.CleanVersion = state.Keys.Leaves.EndVersion();
     }
 
-    /// <returns>The number of its keys.</returns>
+    /// <returns>The number of keys in the part.</returns>
     private uint LoadPart(uint most)
     {
         var count = fields.UInt32();

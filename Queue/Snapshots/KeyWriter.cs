@@ -20,7 +20,7 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="output">Receives the parts; null if the snapshot can have none.</param>
 internal sealed class KeyWriter(FrozenState state, uint[] chunks, IPartWriter? output)
 {
-    /// <summary>Leaves get no file of their own if they fill less than one in so many bytes of a part.</summary>
+    /// <summary>Leaves get no file of their own if they fill less than 1/N of a full part, where N is this value.</summary>
     private const int SparsePart = 8;
 
     /// <summary>The parts of this snapshot, by their first leaves.</summary>
@@ -119,7 +119,7 @@ internal sealed class KeyWriter(FrozenState state, uint[] chunks, IPartWriter? o
         {
             if (
                 stored.TryGetValue(Numbers[at], out var part)
-                // A split can put a new leaf between two others without changing either.
+                // The part's leaves must still be adjacent. A leaf split can insert a new leaf between two of them without changing either.
                 && Numbers.AsSpan(at).StartsWith(part.Leaves)
                 && Array.TrueForAll(part.Leaves, leaf => state.Leaves[leaf].Version <= part.Version)
                 && (state.Payloads.IsLarge || !part.HasLargeValues)
@@ -140,8 +140,11 @@ internal sealed class KeyWriter(FrozenState state, uint[] chunks, IPartWriter? o
 
     private bool IsWorthAFile(int bytes) => bytes > 0 && bytes >= Parts.FullBytes / SparsePart;
 
-    /// <summary>Writes leaves as a part, up to the first one that cannot be in a part, unless they are too few.</summary>
-    /// <returns>The number of leaves before that one.</returns>
+    /// <summary>
+    /// Writes the leading leaves as a part, and stops at the first leaf that cannot be in a part. Writes nothing if they are too small to
+    /// be worth a file.
+    /// </summary>
+    /// <returns>The number of those leading leaves, whether or not they were written.</returns>
     private int WritePart(ReadOnlySpan<int> leaves, IPartWriter target)
     {
         _encoded.ResetWrittenCount();

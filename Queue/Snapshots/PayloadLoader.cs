@@ -8,7 +8,10 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="state">The state, to which the snapshot is attached.</param>
 internal sealed class PayloadLoader(QueueState state)
 {
-    /// <summary>More than the parts of the most messages and keys take.</summary>
+    /// <summary>
+    /// An upper bound on the bytes of a snapshot's index parts, given the limits on messages and keys. A snapshot that claims more is
+    /// rejected.
+    /// </summary>
     private const ulong IndexBytesMax =
         ((ulong)Limits.SlotsMax * 2 * SavedMessageFormat.BytesMax) + ((ulong)QueueLimits.KeyValuesMax * 2 * QueueLimits.KeyNameBytesMax);
 
@@ -20,7 +23,7 @@ internal sealed class PayloadLoader(QueueState state)
     /// <summary>Where the next chunk or copied record is.</summary>
     private long _position = sizeof(uint);
 
-    /// <summary>Where the parts with messages and keys are.</summary>
+    /// <summary>The byte range of the snapshot that holds the index parts (the files with messages and keys).</summary>
     public (long Start, long End) IndexParts { get; private set; }
 
     /// <summary>Reads the lengths of the whole chunks, and from level 8 on their labels and the length of the parts of the index.</summary>

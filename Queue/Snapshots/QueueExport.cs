@@ -8,10 +8,13 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>Reads a queue in parts, for the <see cref="TransferHandler"/> of another group. Any replica can give any part.</summary>
+/// <summary>
+/// Exports a queue piece by piece during a split, for the <see cref="TransferHandler"/> of another Raft group. Any replica can serve any
+/// piece.
+/// </summary>
 internal static class QueueExport
 {
-    /// <summary>Writes a part, and where the next one starts; zero after the last one.</summary>
+    /// <summary>Answers with one piece of the queue and the position of the next piece, which is zero after the last.</summary>
     public static void Answer(QueueState state, Wire.Transfer.Reader query, Wire.Answer.Builder answer)
     {
         var (queue, step) = (state.Queues.FindAny(new QueueId(query.Queue)), (TransferStep)query.Step);

@@ -37,7 +37,9 @@ internal sealed class QueueHeader(LiveQueue queue)
         queue.Nacked,
     ];
 
-    /// <summary>Adds an empty queue. Its number has been read.</summary>
+    /// <summary>
+    /// Reads a queue's name and options, and adds it to the state as an empty queue. The caller has already read its number.
+    /// </summary>
     public static LiveQueue LoadOptions(SnapshotReader reader, int format, QueueState state, int number)
     {
         var (account, name, options, flags) = ReadOptions(reader, format);
@@ -80,7 +82,7 @@ internal sealed class QueueHeader(LiveQueue queue)
         }
         else if (next > 0)
         {
-            // The times are unknown, so the messages count as new.
+            // The publication times are unknown, so the messages count as published now.
             into.Timeline.Add(state.Clock, 0);
         }
     }

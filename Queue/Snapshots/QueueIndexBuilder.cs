@@ -21,7 +21,7 @@ internal sealed class QueueIndexBuilder
     private readonly ulong[] _orders;
     private int _count;
 
-    /// <summary>The run with the least order, while the runs are merged.</summary>
+    /// <summary>During the merge, the run whose next message has the lowest order number.</summary>
     private Run? _least;
     private ulong _lastOrder;
 
@@ -40,7 +40,7 @@ internal sealed class QueueIndexBuilder
     /// <summary>The slot of the message that is visited next; 0 after the last one.</summary>
     public int Next { get; private set; }
 
-    /// <summary>The number of items that a queue needs until it can enter service.</summary>
+    /// <summary>The number of work items that remain before a queue can enter service.</summary>
     public static ulong ItemsLeft(LiveQueue queue) => queue.Live + queue.Ready + queue.Waiting - (queue.Opening?.Done ?? 0);
 
     /// <summary>Does a number of work items, at most <see cref="ItemsLeft"/>.</summary>
@@ -61,8 +61,10 @@ internal sealed class QueueIndexBuilder
     /// </summary>
     private Span<Message> PlainFrom(int slot) => _queue.Lanes is null ? _messages.PlainFrom(slot) : default;
 
-    /// <summary>Visits the next message, and the ready ones that follow it in a plain page.</summary>
-    /// <returns>Their number.</returns>
+    /// <summary>
+    /// Visits the next message. In a page without expiries or groups, it also visits the ready messages that directly follow.
+    /// </summary>
+    /// <returns>The number of visited messages.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int Visit(int most)
     {
@@ -103,7 +105,7 @@ internal sealed class QueueIndexBuilder
             _count++;
         }
 
-        // A message can only wait for one that leads its group.
+        // Add the active message of each group first. Waiting messages are added later, during the merge, and queue up behind it.
         if (message.State is not (MessageState.Dead or MessageState.Waiting))
         {
             SnapshotReader.Require(TryAddToGroup(slot), "two messages of the snapshot lead the same group");
@@ -139,8 +141,11 @@ internal sealed class QueueIndexBuilder
         return i >= _count;
     }
 
-    /// <summary>Takes the first message of a run, and the ready ones that follow it both there and in a plain page.</summary>
-    /// <returns>Their number.</returns>
+    /// <summary>
+    /// Merges the next message of a run. In a page without expiries or groups, it also merges the ready messages that follow both in the
+    /// run and in the page.
+    /// </summary>
+    /// <returns>The number of merged messages.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int Merge(Run run, int most)
     {
@@ -182,7 +187,7 @@ internal sealed class QueueIndexBuilder
     }
 
     /// <summary>Adds a message to its group.</summary>
-    /// <returns>Whether this fits its state: a message that waits for others does not lead its group, and others do.</returns>
+    /// <returns>Whether its position matches its state: a waiting message must not be first in its group, and any other must be.</returns>
     private bool TryAddToGroup(int slot)
     {
         if (_queue.Lanes is { } lanes)

@@ -31,7 +31,7 @@ internal static class QueueSnapshot
     public const int QueueBytesMin = 80;
     public const int SpanBytes = 24;
 
-    /// <summary>The newer and the older keys of a queue.</summary>
+    /// <summary>The number of dedupe key sets per queue: a newer and an older one.</summary>
     public const int KeySets = 2;
 
     public const int KeyBytesMin = 25;
@@ -111,7 +111,7 @@ internal static class QueueSnapshot
             + Measure(state.Keys)
             + state.Letters.Bytes
             + ((long)state.Messages.Count * SavedMessageFormat.BytesUsual);
-        // Each tick calls this, and an enumerator would allocate.
+        // An indexed loop, because this runs at each tick and foreach would allocate an enumerator.
         for (var i = 0; i < state.Queues.All.Count; i++)
         {
             var queue = state.Queues.All[i];

@@ -3,7 +3,7 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>Where a snapshot has the payload of a message.</summary>
-/// <param name="Chunk">The name of a whole chunk in the snapshot; 0 for the next one of the copied records.</param>
+/// <param name="Chunk">The snapshot's id of the chunk with the payload; 0 if the payload is the next individually copied record.</param>
 /// <param name="Start">The position of the record in that chunk; 0 without a chunk.</param>
 /// <param name="Length">Bytes of the payload with its headers.</param>
 internal readonly record struct RecordLocation(uint Chunk, uint Start, uint Length)

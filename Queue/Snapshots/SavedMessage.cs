@@ -6,8 +6,8 @@ namespace Wetware.Queue.Snapshots;
 /// <summary>A message as a snapshot describes it.</summary>
 /// <param name="Offset">The offset in its queue.</param>
 /// <param name="State">The state.</param>
-/// <param name="Order">The place among the ready messages of its queue; 0 if it is not ready.</param>
-/// <param name="At">When its lease or delay ends; 0 for neither.</param>
+/// <param name="Order">The place among the ready and waiting messages of its queue; 0 in other states.</param>
+/// <param name="At">When its lease or delay ends, or when it expires if it is ready or waiting; 0 for none of these.</param>
 /// <param name="Lease">The number of its last lease; 0 if it was never leased.</param>
 /// <param name="Attempts">The number of leases that count, as in <see cref="DeliveryCount.Packed"/>.</param>
 /// <param name="PayloadHash">A part of the payload's hash.</param>
@@ -29,7 +29,9 @@ internal readonly record struct SavedMessage(
     ulong Group = 0
 )
 {
-    /// <summary>Whether the message has a <see cref="Delivery"/>.</summary>
+    /// <summary>
+    /// Whether the message has any of the optional <see cref="Delivery"/> fields: a lease, a deadline, an expiry or a group.
+    /// </summary>
     public bool IsDelivered => Lease > 0 || At > 0 || Expires > 0 || Group > 0;
 
     public DeliveryCount Tries => DeliveryCount.Unpack(Lease, Attempts);

@@ -19,7 +19,10 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
     private readonly PayloadLoader _payloads = new(state);
     private SnapshotReader _reader = new(bytes, bytes.Length);
 
-    /// <summary>The digit of the magic number. The older formats are still read, so that older data folders stay usable.</summary>
+    /// <summary>
+    /// The snapshot's format number, which is the last digit of its magic. Older formats are still read, so that older data folders stay
+    /// usable.
+    /// </summary>
     private int _format;
 
     private bool HasChunks => _format >= 6;

@@ -33,7 +33,7 @@ internal sealed class SnapshotReader(IStoredBytes bytes, long from)
     /// <summary>Whether there are further fields.</summary>
     public bool HasMore => Remaining > 0;
 
-    /// <summary>The next bytes, as far as they have been read. Valid until the next field is read.</summary>
+    /// <summary>The bytes that are buffered but not consumed yet. Valid until the next field is read.</summary>
     public ReadOnlySpan<byte> Buffered => _buffer.AsSpan(_at, _filled - _at);
 
     private long Remaining => _end - _read + _filled - _at;

@@ -57,7 +57,7 @@ internal struct SnapshotWriter(IBufferWriter<byte> output)
     /// <summary>Writes bytes that the checksum does not cover.</summary>
     public readonly void Unchecked(ReadOnlySpan<byte> bytes) => output.Write(bytes);
 
-    /// <summary>Writes the checksum of all fields. It must be the last one.</summary>
+    /// <summary>Writes the checksum of all fields. No field may follow it.</summary>
     public void Seal() => UInt32(_crc);
 
     /// <summary>Writes bytes without their length.</summary>

@@ -25,7 +25,7 @@ internal sealed class StateBuilder(QueueState state)
         return slot;
     }
 
-    /// <summary>Gives a message a later state, in a queue that is out of service.</summary>
+    /// <summary>Overwrites a message's fields with newer saved values. Its queue must be out of service.</summary>
     public void Update(LiveQueue queue, int slot, in SavedMessage saved)
     {
         Invariant.Check(!queue.IsServing);
@@ -46,7 +46,7 @@ internal sealed class StateBuilder(QueueState state)
     }
 
     /// <summary>Puts a queue into service: it builds the ready lists and groups, and starts the timers.</summary>
-    /// <exception cref="QueueSnapshotException">They do not fit together. The queue keeps its phase.</exception>
+    /// <exception cref="QueueSnapshotException">The messages are inconsistent. The queue keeps its phase.</exception>
     public void Serve(LiveQueue queue)
     {
         var (left, opening) = (QueueIndexBuilder.ItemsLeft(queue), queue.Opening ?? new(state.Messages, queue));

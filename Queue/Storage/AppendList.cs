@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// A list that grows at its end and shrinks at its start. Invariant: no place of an array is written twice. So a copy of this struct is a
-/// frozen copy of the list, which any thread can read.
+/// A list that grows at its end and shrinks at its start. Invariant: no element of a backing array is written twice. So a copy of this
+/// struct is a frozen copy of the list, which any thread can read.
 /// </summary>
 internal struct AppendList<T>
 {
@@ -17,7 +17,7 @@ internal struct AppendList<T>
 
     public void Add(T item) => Extend(1)[0] = item;
 
-    /// <summary>Appends places, which the caller must fill before the list is copied.</summary>
+    /// <summary>Appends <c>count</c> elements and returns them. The caller must fill them before the list is copied.</summary>
     public Span<T> Extend(int count)
     {
         if (_start + Count + count > (_items?.Length ?? 0))

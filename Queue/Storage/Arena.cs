@@ -5,10 +5,10 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// Stores keys, values and replies in chunks, so that the garbage collector does not track each of them. Blocks have sizes of powers of
-/// two, and each chunk has blocks of one size. The first chunks are small, because a node can have thousands of arenas. The place of a
-/// block is not replicated state.
-/// Invariant: the first four bytes of a free block refer to the next free block of its chunk. Each size has at most one empty chunk.
+/// Stores byte strings, such as the replies of command sessions, in chunks, so that the garbage collector does not track each of them.
+/// Blocks have sizes of powers of two, and each chunk has blocks of one size. The first chunks are small, because a node can have thousands
+/// of arenas. The place of a block is not replicated state. Invariant: the first four bytes of a free block refer to the next free block of
+/// its chunk. Each size has at most one empty chunk.
 /// </summary>
 internal sealed class Arena
 {
@@ -185,7 +185,7 @@ internal sealed class Arena
         _unused.Push(slab);
     }
 
-    /// <summary>The use of one chunk. Without a free block, the blocks in use are at its start.</summary>
+    /// <summary>The allocation state of one chunk. While its free list is empty, the blocks in use are contiguous from its start.</summary>
     private sealed class Slab(int number)
     {
         public int Number => number;

@@ -3,8 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// Stores blocks of bytes that are freed in the order in which they were stored. They lie one after another in pooled pages, so storing
-/// one needs no search, and freeing it does not touch its bytes. A page is returned when a block of a later page is freed, or the last one.
+/// Stores blocks of bytes that are freed in the order in which they were stored. They lie one after another in pooled pages, so storing one
+/// needs no search, and freeing it does not touch its bytes. A page returns to the pool when a block of a later page is freed, or when the
+/// queue becomes empty.
 /// </summary>
 internal sealed class BlockQueue
 {

@@ -4,7 +4,7 @@ namespace Wetware.Queue.Storage;
 
 /// <summary>
 /// A queue of bytes in linked cells of a <see cref="SlabAllocator"/>. A copy of this struct can be read with a copy of the allocator that
-/// was frozen at the same time. Invariant: each of its cells has at least one of its bytes.
+/// was frozen at the same time. Invariant: no cell of the list is empty.
 /// </summary>
 internal struct CellList
 {

@@ -30,8 +30,8 @@ internal sealed class Chunk(int number)
     public List<LogExtent>? Logged;
 
     /// <summary>
-    /// Its name in snapshots from level 8 on, which it keeps while it is in use, also across a start. Invariant: no other chunk in use has
-    /// the same, and none has 0.
+    /// The chunk's id in snapshots, from cluster level 8 on. The chunk keeps it while in use, even across a restart. Invariant: the labels
+    /// of chunks in use are unique and not 0.
     /// </summary>
     public uint Label;
 

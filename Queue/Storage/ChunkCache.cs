@@ -4,8 +4,8 @@ namespace Wetware.Queue.Storage;
 
 /// <summary>
 /// A write-back cache of chunks, which writes in the background. Beyond the configured size, it evicts the least recently used chunks to
-/// files. If a file cannot be written, its chunk stays in memory, and the write is retried later.
-/// Invariant: a chunk is listed if and only if it is in memory.
+/// files. If a file cannot be written, its chunk stays in memory, and the write is retried later. Invariant: a chunk is in the LRU list if
+/// and only if it is in memory.
 /// </summary>
 internal sealed class ChunkCache(PayloadOptions options) : IDisposable
 {
@@ -26,19 +26,22 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>Bytes of memory that the chunks take.</summary>
     public long BytesHeld => _pages.Bytes;
 
-    /// <summary>Bytes of memory beyond which chunks leave.</summary>
+    /// <summary>The memory limit in bytes, above which chunks are evicted.</summary>
     public long BytesMax { get; set; } = options.CacheBytes;
 
     /// <inheritdoc cref="PayloadOptions.Damaged"/>
     public Action? Damaged => options.Damaged;
 
     /// <summary>
-    /// The size to which the cache shrinks: an eighth of its maximum while nobody reads, as on followers. A growing backlog evicts its
-    /// oldest chunks, which consumers need first, so more memory would save no read.
+    /// The size to which the cache shrinks: an eighth of its maximum while nobody reads, as on followers. More memory would save no disk
+    /// read then: consumers start with the oldest chunks, which a growing backlog evicts anyway.
     /// </summary>
     private long BytesWanted => _bytesSinceRead > UnreadBytesMax ? UnreadBytesMax : BytesMax;
 
-    /// <summary>It has room for the chunks that are being written, and for a state that is so small that its chunks get no files.</summary>
+    /// <summary>
+    /// The size of the cache while nobody reads. It leaves room for the chunks that are being written, and for a state so small that its
+    /// chunks get no files.
+    /// </summary>
     private long UnreadBytesMax => Math.Min(BytesMax / 2, Math.Max(BytesMax / 8, options.CopiedBytesMax));
 
     private bool CanWriteEarly =>
@@ -83,7 +86,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         }
     }
 
-    /// <summary>Bytes of memory that wait for the next chunks.</summary>
+    /// <summary>The bytes of the unused buffers that are kept for the next chunks.</summary>
     public long SpareBytes => _pages.SpareBytes;
 
     /// <summary>Releases unused buffers, and evicts chunks if this machine's share of the memory has shrunk.</summary>
@@ -280,7 +283,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     private void Shrink(Chunk? kept, Chunk? alsoKept)
     {
         EndWrites();
-        // If the disk is full, one attempt for each new chunk is enough.
+        // While writes fail, as on a full disk, try only one write for each new chunk.
         var writesMax =
             Files is null ? 0
             : _isFailing ? 1
@@ -319,7 +322,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     {
         for (var chunk = _pages.Oldest; chunk is not null; chunk = _pages.After(chunk.LruHandle))
         {
-            // Without files, a chunk that is not stored can never leave, and must not keep the others in memory.
+            // Without payload files, a chunk that is not on disk can never be evicted. Skip it, so that the chunks after it still can be.
             var canLeave = !chunk.IsWriting && (Files is not null || chunk.IsStored);
             if (canLeave && chunk != kept && chunk != alsoKept)
             {

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Storage;
 
-/// <summary>The chunks by their numbers. Unused ones are taken again.</summary>
+/// <summary>The payload chunks by their numbers. Freed chunks are reused.</summary>
 internal sealed class ChunkTable
 {
     private readonly Stack<Chunk> _free = new();

@@ -2,7 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Storage;
 
-/// <summary>A range of a file that a query or a command needs, and that no cache has. Its caller reads it, and asks again.</summary>
+/// <summary>
+/// A range of a file that a query or a command needs, and that no cache has. The state machine's caller fetches the range, and then repeats
+/// its call.
+/// </summary>
 internal sealed class ColdRead(IStoredBytes file, long position, int length)
 {
     /// <summary>
@@ -12,7 +15,9 @@ internal sealed class ColdRead(IStoredBytes file, long position, int length)
 
     public bool IsFetched => _bytes is not null;
 
-    /// <summary>Waits for the disk, on any thread. Returns false if the file is damaged or deleted.</summary>
+    /// <summary>
+    /// Reads the range from the disk, blocking the calling thread, which can be any. Returns false if the file is damaged or deleted.
+    /// </summary>
     public bool TryFetch()
     {
         var bytes = ByteArrays.Rent(length);
@@ -42,7 +47,7 @@ internal sealed class ColdRead(IStoredBytes file, long position, int length)
         return true;
     }
 
-    /// <summary>Answers a read, if it is for this range. Files never change, so the bytes are still valid.</summary>
+    /// <summary>Copies the fetched bytes if the request is for this range. Files never change, so the bytes cannot be stale.</summary>
     public bool TryCopy(IStoredBytes source, long at, Span<byte> destination) =>
         source == file && at == position && destination.Length == length && IsFetched && _bytes.AsSpan(0, length).TryCopyTo(destination);
 

@@ -4,13 +4,13 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// The parts of the indexes that have left memory: pages of messages, leaves of keys and dedupe keys. Each replica
-/// decides alone what is here, and no snapshot refers to these files. Numbers start at 1.
-/// Invariant: a number is free if and only if its place is empty.
+/// The parts of the indexes that have left memory: pages of messages, leaves of keys and dedupe keys. Each replica decides alone what is
+/// here, and no snapshot refers to these files. Each item is a block, and block numbers start at 1. Invariant: a number is free if and only
+/// if its entry has no payload location.
 /// </summary>
 internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposable
 {
-    /// <summary>The queue in their records. No real one has this number.</summary>
+    /// <summary>The queue number in the records of this store's blocks. No real queue has it.</summary>
     public const int Queue = int.MinValue;
 
     private readonly PayloadStore _payloads = new(
@@ -27,7 +27,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
     /// <summary>Bytes that were added since the last compaction.</summary>
     private long _added;
 
-    /// <summary>Whether there are files. Otherwise no memory is saved here.</summary>
+    /// <summary>Whether the store can write files. Without files, evicting data to it saves no memory.</summary>
     public bool HasFiles => options.Open is not null;
 
     /// <summary>Whether a file that is in use is damaged.</summary>
@@ -74,7 +74,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
         return left == 0;
     }
 
-    /// <summary>Empties a chunk that is nearly due and has been prefetched, and requests the next one.</summary>
+    /// <summary>Compacts a chunk that will soon need it, if the chunk is already in memory. Then prefetches the next such chunk.</summary>
     public void CompactEarly()
     {
         if (_payloads.PrefetchSparse() is { } chunk)

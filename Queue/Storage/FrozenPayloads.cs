@@ -42,7 +42,10 @@ internal sealed class FrozenPayloads
     /// <summary>Whether a snapshot should refer to whole chunks.</summary>
     public bool IsLarge => _isLarge;
 
-    /// <summary>Whether a small state can have records that are marked as lost. A release of level 1 could not load its snapshot.</summary>
+    /// <summary>
+    /// Whether the snapshot of a small state may copy records that are marked as lost. False at cluster level 1, whose releases could not
+    /// load such a snapshot.
+    /// </summary>
     public bool AllowsLost { get; set; }
 
     /// <summary>Appends the full chunks of a large state to a snapshot. Only those without a file are written.</summary>

@@ -11,13 +11,13 @@ namespace Wetware.Queue.Storage;
 /// <param name="bufferBytes">The size of the buffers that are reused; 0 if the pages have memory of their own.</param>
 internal sealed class PageCache<T>(int bufferBytes = 0)
 {
-    /// <summary>Buffers that wait for the next pages. Further ones are left to the garbage collector.</summary>
+    /// <summary>The maximum number of unused buffers that are kept for reuse. Further ones are left to the garbage collector.</summary>
     private const int SpareMax = 4;
 
     /// <summary>The size from which a buffer is in the large object heap, where garbage stays until a full collection.</summary>
     private const int LargeBytesMin = 85_000;
 
-    /// <summary>Large buffers that are remembered after they were left to the collector. Further ones are forgotten.</summary>
+    /// <summary>The maximum number of weak references to large buffers that were left to the garbage collector.</summary>
     private const int ReleasedMax = 1_024;
 
     private readonly Stack<byte[]> _spare = new(SpareMax);
@@ -35,13 +35,13 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
     /// <summary>The sum of the sizes of the items.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Bytes of the buffers that wait for the next pages.</summary>
+    /// <summary>The bytes of the unused buffers that are kept for reuse.</summary>
     public long SpareBytes => (long)_spare.Count * bufferBytes;
 
     /// <summary>The least recently used item; the default value if there is none.</summary>
     public T? Oldest => After(0);
 
-    /// <summary>The item that was used after another one; the default value if there is none.</summary>
+    /// <summary>The next more recently used item after the item with this handle; the default value if there is none.</summary>
     public T? After(int handle) => _entries[_entries[handle].Next].Item;
 
     /// <summary>Lists an item as the most recently used.</summary>
@@ -60,7 +60,10 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
         Append(handle);
     }
 
-    /// <summary>Records a use. Between two additions only the first one counts, so a hit in a warm cache writes nothing.</summary>
+    /// <summary>
+    /// Marks an item as the most recently used. Each item moves at most once between two additions to the cache, so a hit in a warm cache
+    /// writes nothing.
+    /// </summary>
     public void Touch(int handle)
     {
         if (handle != 0 && _entries[handle].Additions != _additions)
@@ -145,7 +148,7 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
         /// <summary>The next entry of the ring, or the next free one.</summary>
         public int Next;
 
-        /// <summary>The number of additions when it moved to the end.</summary>
+        /// <summary>The cache's count of additions when this entry last moved to the most recently used end.</summary>
         public uint Additions;
     }
 }

@@ -47,7 +47,10 @@ internal sealed class PagedArray<T>
         return ref page.Items[place & (PageLength - 1)];
     }
 
-    /// <summary>Like <see cref="Own"/>, also beyond the end. The array grows by eighths, so that little memory is unused.</summary>
+    /// <summary>
+    /// Like <see cref="Own"/>, but grows the array if the index is beyond its end. It grows by an eighth at a time, so that little memory
+    /// is unused.
+    /// </summary>
     public ref T OwnOrGrow(int place)
     {
         while (place >= Length)

@@ -32,7 +32,7 @@ internal readonly struct PayloadLocation
 
     public int Start => (int)((_packed >> LengthBits) & ((1 << StartBits) - 1)) * PayloadRecord.Alignment;
 
-    /// <summary>Whether a record is that of this payload.</summary>
+    /// <summary>Whether this payload's record is at the given position of the given chunk.</summary>
     public bool IsAt(int chunk, int start) => Length > 0 && Chunk == chunk && Start == start;
 
     public int Length => (int)_packed & ((1 << LengthBits) - 1);

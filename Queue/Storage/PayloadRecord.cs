@@ -5,7 +5,8 @@ namespace Wetware.Queue.Storage;
 
 /// <summary>
 /// How a payload is stored in memory, in files and in snapshots: the offset, the queue and the length of its message, then its bytes, with
-/// zeros up to the next record. A record whose bytes are known to be wrong has the complement of its length.
+/// zeros up to the next record. A record whose bytes are known to be wrong is marked as lost by storing the bitwise complement of its
+/// length.
 /// </summary>
 internal static class PayloadRecord
 {
@@ -31,7 +32,7 @@ internal static class PayloadRecord
         payload.CopyTo(record[HeaderBytes..]);
     }
 
-    /// <summary>Whether a record that was in a file is that of a message, in every byte.</summary>
+    /// <summary>Whether a record that was read from a file is intact in every byte, and belongs to the given message.</summary>
     public static bool IsSound(ReadOnlySpan<byte> record, int queue, ulong offset, scoped in Message message)
     {
         Span<byte> header = stackalloc byte[HeaderBytes];
@@ -42,8 +43,8 @@ internal static class PayloadRecord
     }
 
     /// <summary>
-    /// Whether bytes are the payload of a message. Its hash is a CRC-32C if it is a message from level 8 on or a block of the cold index,
-    /// and otherwise a part of a <see cref="StateHash"/>. A queue can have both kinds, and does not record which is which.
+    /// Whether the bytes match a message's payload hash. The hash is a CRC-32C for messages from cluster level 8 on and for evicted index
+    /// blocks, and otherwise a truncated <see cref="StateHash"/>. A queue can have both kinds and does not record which, so both are tried.
     /// </summary>
     public static bool Matches(ReadOnlySpan<byte> payload, scoped in Message message) =>
         payload.Length == message.Payload.Length
@@ -70,7 +71,7 @@ internal static class PayloadRecord
         return false;
     }
 
-    /// <summary>Reads whose payload a record contains, and its length.</summary>
+    /// <summary>Reads a record's header: the queue and offset of its message, and the length of the payload.</summary>
     public static (int Queue, ulong Offset, int Length) ReadHeader(ReadOnlySpan<byte> record)
     {
         var length = MemoryMarshal.Read<int>(record[LengthAt..]);

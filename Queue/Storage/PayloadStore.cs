@@ -4,13 +4,16 @@ using Wetware.Queue.Repair;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// The payloads of all messages and the large values of keys, in chunks that are filled one after another. So the messages of a backlog
-/// leave a chunk together. The place of a payload is not replicated state.
-/// Invariant: a chunk without live records is reused at once, unless a frozen copy can read it.
+/// The payloads of all messages and the large values of keys, in chunks that are filled one after another. So messages that are consumed in
+/// order free whole chunks. The place of a payload is not replicated state. Invariant: a chunk without live records is reused at once,
+/// unless a frozen copy can read it.
 /// </summary>
 internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 {
-    /// <summary>Damaged records that are listed at a time. Others fail like them, and are listed when there is room.</summary>
+    /// <summary>
+    /// The maximum number of records in the list of known damage. Reads of further damaged records still fail, and those records are listed
+    /// once there is room.
+    /// </summary>
     private const int DamagedMax = 64 << 10;
 
     private readonly Dictionary<(int Chunk, int Start), DamagedRecord> _damaged = [];
@@ -51,10 +54,12 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>The records that are known to be damaged. Invariant: none of them is freed.</summary>
     public IReadOnlyCollection<DamagedRecord> Damaged => _damaged.Values;
 
-    /// <summary>Whether <see cref="Damaged"/> takes no more.</summary>
+    /// <summary>Whether <see cref="Damaged"/> has reached its maximum length.</summary>
     public bool IsDamagedFull => _damaged.Count >= DamagedMax;
 
-    /// <summary>The command that is being applied. A file can refer to those of its payloads that are a part of it.</summary>
+    /// <summary>
+    /// The command that is being applied. Its payloads are in the write-ahead log already, so a chunk's file can refer to them there.
+    /// </summary>
     public CommittedCommand Applying { get; set; }
 
     private bool IsFrozen => _frozen is not null;
@@ -86,7 +91,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     }
 
     /// <summary>Makes a snapshot available to <see cref="AddStored"/>. Its payloads stay on the disk until they are used.</summary>
-    /// <param name="snapshot">Disposed of when none of its payloads is left, or with this.</param>
+    /// <param name="snapshot">Disposed of when none of its payloads is left, or with this store.</param>
     public void Attach(IStoredBytes snapshot) => _cache.Snapshot = snapshot;
 
     /// <summary>Adds a whole chunk of the attached snapshot. Its records count as freed until <see cref="Claim"/>.</summary>
@@ -204,7 +209,10 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             ? throw new DamagedRecordException(new(queue, offset, message.Payload, health))
             : payload;
 
-    /// <summary>Reads a payload, or as many bytes of what is left of it. They are valid until the next call of any method.</summary>
+    /// <summary>
+    /// Reads a payload and returns its health. If it is damaged, the span has the same length but holds the damaged bytes, or zeros if they
+    /// are missing. The span is valid until the next call of any method.
+    /// </summary>
     /// <exception cref="IOException">The disk fails in another way than by damage.</exception>
     public PayloadHealth Inspect(scoped in Message message, int queue, ulong offset, out ReadOnlySpan<byte> payload)
     {
@@ -335,7 +343,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         return sparsest;
     }
 
-    /// <summary>Reads whose payload is in a record, and the bytes of the record.</summary>
+    /// <summary>Reads a record's header, and returns the queue and offset of its message and the size of the whole record.</summary>
     /// <exception cref="IOException">It cannot be read, or is damaged.</exception>
     public (int Queue, ulong Offset, int Bytes) ReadHeader(Chunk chunk, int start)
     {
@@ -415,7 +423,10 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         _retired.Clear();
     }
 
-    /// <summary>Reads one record of a damaged file. Only its hash counts, so a damaged header or neighbour costs nothing.</summary>
+    /// <summary>
+    /// Reads one record of a damaged file. Only the payload's hash is checked, so the payload survives damage to its header or to other
+    /// records.
+    /// </summary>
     private PayloadHealth InspectRemains(scoped in Message message, int queue, ulong offset, out ReadOnlySpan<byte> payload)
     {
         var (place, record) = (message.Payload, TakeAlone(message.Payload.Length));

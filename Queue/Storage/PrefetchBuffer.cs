@@ -3,14 +3,14 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// What was read ahead for the next command. Prefetching starts with a cache miss and ends some commands after the last one, so a state
+/// What was read ahead for the next command. Prefetching starts with a cache miss and ends some commands after the last miss, so a state
 /// that fits in memory does not pay for it.
 /// </summary>
 internal sealed class PrefetchBuffer
 {
     /// <summary>
-    /// The number of commands for which prefetching stays on after a miss. It exceeds the single leases and acks that consume one chunk of
-    /// small messages.
+    /// The number of commands for which prefetching stays on after a miss. It is more than it takes to consume one chunk of small messages
+    /// by leasing and acking them one at a time.
     /// </summary>
     private const int ActiveCommands = 32 << 10;
 
@@ -66,7 +66,7 @@ internal sealed class PrefetchBuffer
         return read.IsFetched;
     }
 
-    /// <summary>Ends a round, and returns what the caller must fetch.</summary>
+    /// <summary>Ends a round of prefetching, and returns the reads that the caller must perform.</summary>
     public ColdRead[] TakeMissing()
     {
         var missing = _missing.ToArray();

@@ -5,10 +5,10 @@ namespace Wetware.Queue.Storage;
 /// <summary>Keeps the query that a machine is answering from waiting for the disk.</summary>
 internal sealed class QueryReads
 {
-    /// <summary>What the caller has read for the query; null while reads may wait.</summary>
+    /// <summary>The ranges that the caller has fetched for the current query; null while reads are allowed to block.</summary>
     public List<ColdRead>? Fetched { get; set; }
 
-    /// <summary>Reads without waiting. Returns false outside such a query.</summary>
+    /// <summary>Reads without blocking. Returns false if no non-blocking query is running, so the caller must read normally.</summary>
     /// <exception cref="ColdReadException">Only the disk has the bytes.</exception>
     public bool TryRead(IStoredBytes file, long position, Span<byte> destination)
     {

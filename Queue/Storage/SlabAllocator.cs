@@ -50,7 +50,7 @@ internal sealed class SlabAllocator(int cellBytes)
         return cell;
     }
 
-    /// <summary>Takes a cell back. The pages are released with the last one.</summary>
+    /// <summary>Frees a cell. Freeing the last cell in use releases all pages.</summary>
     public void Free(int cell)
     {
         (_owner.IsShared(_links[cell].Epoch) ? _retired : _free).Push(cell);

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Storage;
 
-/// <summary>What is left of a file that fails its checksum, for one read. The hash of a record decides whether it is sound.</summary>
+/// <summary>Wraps a damaged file for one read that skips the file's checksum. The caller must verify the record by its own hash.</summary>
 internal sealed class UnverifiedBytes(IStoredBytes file) : IStoredBytes
 {
     public long Length => file.Length;
