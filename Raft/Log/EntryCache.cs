@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// The most recent entries of a group in memory: those that fast followers need, and all that are not durable yet. It is a ring with limits
-/// on payload bytes and on entries. Entries that are not durable are never evicted, even above the limits.
+/// The most recent entries of a group in memory: those that up-to-date followers need next, and all that are not durable yet. It is a ring
+/// with limits on payload bytes and on entries. Entries that are not durable are never evicted, even above the limits.
 /// </summary>
 internal sealed class EntryCache(int bytesMax)
 {

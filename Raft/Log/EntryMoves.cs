@@ -48,7 +48,7 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
         return bytes;
     }
 
-    /// <summary>Closes the batch that contains the copies so far.</summary>
+    /// <summary>Called when the open batch is closed for a flush. The copies made so far belong to that flush.</summary>
     public void BeginFlush() => (_open, _flushing) = (_flushing, _open);
 
     /// <summary>Records that the batch is on disk.</summary>

@@ -76,7 +76,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     /// <summary>Records that all entries are durable, because they were read from the disk.</summary>
     public void BecomeDurable() => Durable = _flushing = StoredLast;
 
-    /// <summary>Sets the start of the log after the entries that were compacted before.</summary>
+    /// <summary>Sets the index and term of the last compacted entry, after which the log starts.</summary>
     public void Restore(LogIndex offset, Term term)
     {
         Invariant.Check(_positions.Count == 0);

@@ -293,7 +293,7 @@ public sealed class GroupLog : IRaftStorage
 
     /// <summary>Says where the durable entries from an index on are stored; null if there are none.</summary>
     /// <param name="from">The first index. Entries that were compacted are skipped.</param>
-    /// <param name="bytesMax">The size of the records at which no more are added. There is at least one.</param>
+    /// <param name="bytesMax">No more records are added once they total this many bytes. The first is always included.</param>
     public StoredEntries? Locate(LogIndex from, long bytesMax)
     {
         var stored = new StoredEntries(Id, from < FirstIndex ? FirstIndex : from);

@@ -17,6 +17,6 @@ internal sealed class LinkFinder : IRecordSink
 
     public void OnHole(ulong firstSequence, ulong lastSequence)
     {
-        // The scan itself counts lost batches.
+        // Nothing to do: the scanner counts lost batches itself.
     }
 }

@@ -11,7 +11,7 @@ public static class LogLimits
     /// </summary>
     public const int SegmentBytesDefault = 64 << 20;
 
-    /// <summary>Bytes of the largest segment. Offsets have 32 bits, and recovery holds one segment in memory.</summary>
+    /// <summary>The maximum size of a segment. Offsets have 32 bits, and recovery holds a whole segment in memory.</summary>
     public const int SegmentBytesMax = 1 << 30;
 
     /// <summary>
@@ -19,14 +19,15 @@ public static class LogLimits
     /// </summary>
     public const int SectorBytesDefault = 4096;
 
-    /// <summary>Bytes of the smallest sector. It must be written atomically and contain every fixed header.</summary>
+    /// <summary>The minimum sector size. A sector must be written atomically, and be large enough for any fixed-size header.</summary>
     public const int SectorBytesMin = 512;
 
-    /// <summary>Bytes of the largest sector. Every batch is padded to one.</summary>
+    /// <summary>The maximum sector size. Every write to the log is padded to whole sectors, so larger ones would waste space.</summary>
     public const int SectorBytesMax = 1 << 16;
 
     /// <summary>
-    /// Sectors of the smallest segment: a header, one batch (a write, which takes at least two sectors), and enough room to be useful.
+    /// The minimum number of sectors in a segment: a header, one batch (a write, which takes at least two sectors), and enough room to be
+    /// useful.
     /// </summary>
     public const int SegmentSectorsMin = 8;
 
@@ -35,7 +36,7 @@ public static class LogLimits
     /// </summary>
     public const int CacheBytesDefault = 1 << 20;
 
-    /// <summary>Recent entries kept in memory per group. It limits the cache if entries are tiny.</summary>
+    /// <summary>The maximum number of recent entries kept in memory per group. It limits the cache if entries are tiny.</summary>
     public const int CacheEntriesMax = 1 << 14;
 
     /// <summary>
@@ -77,14 +78,18 @@ public static class LogLimits
     /// </summary>
     internal const int BulkBatchBytes = 48 << 10;
 
-    /// <summary>Unused segments of an earlier run that are kept for reuse: a start needs one. Others are deleted.</summary>
+    /// <summary>
+    /// The maximum number of unused segment files of an earlier run that are kept for reuse. Opening the log needs one, and the rest are
+    /// deleted.
+    /// </summary>
     public const int SpareSegmentsMax = 1;
 
-    /// <summary>Groups in one log. It limits the memory that recovery allocates for a damaged file.</summary>
+    /// <summary>The maximum number of Raft groups in one log. It limits the memory that recovery allocates for a damaged file.</summary>
     public const int GroupsMax = 1 << 16;
 
     /// <summary>
-    /// Entries of a group that may be missing between two known ones. With more, recovery rejects the file instead of allocating memory.
+    /// The maximum number of entries of a group that may be missing between two known ones. With more, recovery rejects the file instead of
+    /// allocating memory.
     /// </summary>
     public const int GapEntriesMax = 1 << 24;
 
@@ -93,10 +98,13 @@ public static class LogLimits
     /// </summary>
     public const ulong IndexMax = long.MaxValue;
 
-    /// <summary>Bytes of a snapshot's chunk. Each has one checksum, and an interrupted transfer repeats at most one.</summary>
+    /// <summary>The size of a snapshot's chunk. Each chunk has a checksum, and an interrupted transfer repeats at most one chunk.</summary>
     public const int SnapshotChunkBytes = 1 << 16;
 
-    /// <summary>Bytes of a part that snapshots share. A reader holds one in memory, because it has one checksum.</summary>
+    /// <summary>
+    /// The maximum size of a part (a data file that snapshots share). One checksum covers the whole part, so a reader must hold all of it
+    /// in memory.
+    /// </summary>
     public const int PartBytesMax = 16 << 20;
 
     /// <summary>The maximum number of members of each role in the configuration of a stored snapshot.</summary>

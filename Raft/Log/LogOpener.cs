@@ -209,7 +209,10 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     /// 9 from the kernel's cache, so segment 8 looks unused. But it has the only durable copy of batch 40, and deleting it before segment
     /// 10 is synced could lose the batch.
     /// </remarks>
-    /// <param name="bytes">The size of the new segment. Without room for it, they stay spares, and the link is synced instead.</param>
+    /// <param name="bytes">
+    /// The size of the new segment. If the disk has no room for it, the skipped segments remain spares, and the newest segment is synced
+    /// instead.
+    /// </param>
     private List<string> TakeSkipped(int bytes)
     {
         if (_chain is not [{ Record: { } link } newest, ..])

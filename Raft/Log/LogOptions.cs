@@ -33,7 +33,7 @@ public sealed record LogOptions
     /// <summary>Called while a log is opened, with the number of bytes read so far and in total.</summary>
     public Action<long, long>? Progress { get; init; }
 
-    /// <summary>Payload bytes of recent entries kept in memory per group.</summary>
+    /// <summary>The maximum payload bytes of recent entries kept in memory per group.</summary>
     public int CacheBytes { get; init; } = LogLimits.CacheBytesDefault;
 
     /// <inheritdoc cref="LogLimits.BulkBatchBytes"/>

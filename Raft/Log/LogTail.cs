@@ -104,7 +104,9 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     private bool NeedsBallast => sizes.KeepsBallast && FreeBytes < (long)LogLimits.BallastSegments * options.SegmentBytes;
 
-    /// <summary>Whether the last free space is left to a snapshot that is being written. New small segments would use it up.</summary>
+    /// <summary>
+    /// Whether the log leaves the remaining disk space to a snapshot that is being written, instead of using it for new small segments.
+    /// </summary>
     private bool YieldsToSnapshot => FreeBytes < sizes.Smallest && maker.ForState is { WithheldBytes: > 0, IsInUse: true };
 
     private bool IsScarce => FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
@@ -323,8 +325,8 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     public void EndLoan() => _isLending = false;
 
     /// <summary>
-    /// How much of the given disk space the next segment may take. If space is tight, it stays below the full size, so that other segments
-    /// fit, to which its entries can later be copied.
+    /// How much of the given disk space the next segment may take. If space is tight, it gets at most half the full size. That leaves room
+    /// for the segments to which its entries must be copied before it can be freed.
     /// </summary>
     private long ShareOf(long room) => IsTight(room) ? Math.Min(room, sizes.Full / 2) : room;
 

@@ -3,7 +3,10 @@ namespace Wetware.Raft.Log;
 /// <summary>A pool of unused pages (fixed-size arrays of entry positions), shared by all groups of a log.</summary>
 internal sealed class PositionPages
 {
-    /// <summary>Positions in a page. A page has 12 KiB: small enough for an idle group, and large enough that new ones are rare.</summary>
+    /// <summary>
+    /// The number of positions in a page. A page has 12 KiB: small enough for an idle group, and large enough that new pages are rarely
+    /// needed.
+    /// </summary>
     public const int PageSize = 1 << PageShift;
 
     /// <summary>The logarithm of <see cref="PageSize"/>.</summary>

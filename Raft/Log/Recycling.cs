@@ -69,8 +69,8 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
     }
 
     /// <summary>Whether a pass could free all segments.</summary>
-    /// <param name="takenBytes">Room that another file takes first.</param>
-    /// <param name="keptShare">The share of the entries that is still needed then.</param>
+    /// <param name="takenBytes">The disk space that another file, such as a snapshot, takes before the pass.</param>
+    /// <param name="keptShare">The fraction of the entries' bytes that is still needed then, from 0 to 1.</param>
     public bool CanFreeAll(long takenBytes = 0, double keptShare = 1) =>
         Plan(tail.RoomBytes - takenBytes, keptShare, MarginBytes).Through == tail.Active.Number;
 

@@ -15,7 +15,7 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
     /// <summary>The bytes that the header and the batches can take.</summary>
     public int Bytes { get; init; }
 
-    /// <summary>Whether the file has a hole after <see cref="Bytes"/>, up to the full size of a segment.</summary>
+    /// <summary>Whether the file is extended from <see cref="Bytes"/> to the full size of a segment by a sparse region (a hole).</summary>
     public bool IsPadded { get; set; }
 
     /// <summary>

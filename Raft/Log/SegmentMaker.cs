@@ -149,15 +149,18 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// </summary>
     /// <exception cref="DiskFullException">There is no room. Another call tries again.</exception>
     /// <param name="number">Its number.</param>
-    /// <param name="bytes">Its least size.</param>
-    /// <param name="isForBulk">Whether a large entry waits. Then no more zeros are written, which could take longer than an election.</param>
+    /// <param name="bytes">Its minimum size.</param>
+    /// <param name="isForBulk">
+    /// Whether a large entry is waiting. If so, the rest of the zero-filling is skipped, because it could take longer than an election
+    /// timeout.
+    /// </param>
     public Segment Take(ulong number, int bytes, bool isForBulk = false)
     {
         _isHurried = isForBulk;
         _isThrottled = false;
         if (_work is not null && _bytes < bytes)
         {
-            // The new file replaces the unused one under its name.
+            // The prepared segment is too small. Its file need not be deleted, because the new one gets the same name and replaces it.
             Stop();
         }
 

@@ -3,7 +3,7 @@ namespace Wetware.Raft.Log;
 /// <summary>
 /// The sizes of the segments of a log. A new log can begin with a segment of a sixteenth of the full size, and then one of a quarter.
 /// Formats before <see cref="FormatMin"/> require every file to have the full length. A new folder has such a format until its owner raises
-/// it, so its first segment is padded with a hole until then.
+/// it, so its first segment is padded with a sparse region (a hole) until then.
 /// </summary>
 internal sealed class SegmentSizes(LogOptions options)
 {
@@ -59,7 +59,7 @@ internal sealed class SegmentSizes(LogOptions options)
         : !Pads && (MayBeSmall(freeBytes) || freeBytes < Full) ? newest
         : Full;
 
-    /// <summary>The size of the segment after one that fills up.</summary>
+    /// <summary>The size of the segment that follows when a segment of size <c>bytes</c> is full.</summary>
     public int After(int bytes, long freeBytes) => bytes < Full && !Pads && MayBeSmall(freeBytes) ? bytes * Growth : Full;
 
     /// <summary>

@@ -10,7 +10,7 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
     private const string Purpose = "state-";
 
     /// <summary>
-    /// The number of placeholder files that together have the size of a full segment. One call of <see cref="Adjust"/> creates at most so
+    /// The number of placeholder files that together have the size of a full segment. One call of <see cref="Adjust"/> creates at most this
     /// many.
     /// </summary>
     private const int PiecesPerSegment = 4;

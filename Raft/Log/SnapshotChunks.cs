@@ -92,7 +92,7 @@ internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader hea
         }
     }
 
-    /// <summary>Corrects each chunk in which a single bit has flipped, in the file. Returns whether there was one.</summary>
+    /// <summary>Repairs, in the file, each chunk in which a single bit has flipped. Returns whether any chunk was repaired.</summary>
     public bool CorrectBits()
     {
         var (buffer, isAny) = (new byte[SnapshotChunk.Stride], false);

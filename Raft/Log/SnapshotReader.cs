@@ -132,7 +132,9 @@ public sealed class SnapshotReader : IDisposable
         return true;
     }
 
-    /// <summary>Verifies the next chunk of the snapshot's own file, and with the first one its header. Parts are left out.</summary>
+    /// <summary>
+    /// Verifies the next chunk of the snapshot's own file. The first call also verifies the header. Parts are not verified.
+    /// </summary>
     /// <param name="position">The sum of the results of the earlier calls.</param>
     /// <returns>
     /// The number of verified bytes; 0 at the end. Also 0 once the snapshot is deleted, because an open reader keeps its disk space from

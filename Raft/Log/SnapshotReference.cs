@@ -7,7 +7,7 @@ namespace Wetware.Raft.Log;
 /// <param name="Checksum">CRC-32C of the data.</param>
 public readonly record struct SnapshotReference(long Bytes, uint Checksum)
 {
-    /// <summary>Encodes the reference: bytes 8, checksum 4, little-endian.</summary>
+    /// <summary>Encodes the reference as an 8-byte size and a 4-byte checksum, both little-endian.</summary>
     public ReadOnlyMemory<byte> Encode()
     {
         var bytes = new byte[12];

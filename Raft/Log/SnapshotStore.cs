@@ -128,7 +128,9 @@ public sealed class SnapshotStore
         return SnapshotHeader.TryRead(file, out var header) && new SnapshotChunks(file, name, header, store: null).CorrectBits();
     }
 
-    /// <summary>Deletes the group's snapshots that are older than the one in use, and incomplete ones before it.</summary>
+    /// <summary>
+    /// Deletes the group's snapshots that are older than the one in use, and incomplete snapshots with the same index as that one.
+    /// </summary>
     public void Prune(GroupLog group)
     {
         ArgumentNullException.ThrowIfNull(group);

@@ -63,7 +63,9 @@ public sealed class SnapshotWriter : IDisposable
     /// <summary>Whether this writer owns the file.</summary>
     internal bool IsOpen => !_isDone;
 
-    /// <summary>About the size of its own file. Any thread can read it.</summary>
+    /// <summary>
+    /// The approximate size of the snapshot's file so far, without the shared files that it refers to. Any thread can read it.
+    /// </summary>
     internal long FileBytes => Volatile.Read(ref _chunks) * LogLimits.SnapshotChunkBytes;
 
     /// <summary>Whether the file has its final name.</summary>

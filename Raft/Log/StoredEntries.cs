@@ -10,7 +10,7 @@ public sealed class StoredEntries
 
     internal StoredEntries(GroupId group, LogIndex from) => (_group, Next) = (group, from);
 
-    /// <summary>The index after the last one.</summary>
+    /// <summary>The index after the last of these entries.</summary>
     public LogIndex Next { get; private set; }
 
     /// <summary>The size of the records.</summary>
@@ -35,7 +35,7 @@ public sealed class StoredEntries
             }
             catch (ObjectDisposedException)
             {
-                // The segment is not needed any more.
+                // The log has closed the segment because it is no longer needed. That is not damage.
             }
         }
 

@@ -13,7 +13,7 @@ public sealed class StoredMetadata
     internal StoredMetadata(string name, DiskHealth health, Func<bool> isIntact, Func<bool> tryRewrite) =>
         (Name, _health, _isIntact, _tryRewrite) = (name, health, isIntact, tryRewrite);
 
-    /// <summary>What it is, for people.</summary>
+    /// <summary>A description of this piece of metadata, for messages.</summary>
     public string Name { get; }
 
     /// <summary>
@@ -33,7 +33,7 @@ public sealed class StoredMetadata
         }
         catch (ObjectDisposedException)
         {
-            // The file is not needed any more.
+            // The log has closed the file because it is no longer needed. That is not damage.
             return false;
         }
     }

@@ -10,8 +10,9 @@ namespace Wetware.Raft.Log;
 /// <see cref="RunFlush"/> can run on another thread.
 /// </summary>
 /// <remarks>
-/// A turn of the owner: append entries and hard states through <see cref="Group"/>, then <see cref="Commit"/>. To continue collecting the
-/// next batch while the disk works, use <see cref="BeginFlush"/>, <see cref="RunFlush"/> elsewhere, and <see cref="EndFlush"/>.
+/// In each iteration of the owner's loop, append entries and hard states through <see cref="Group"/>, then <see cref="Commit"/>. To
+/// continue collecting the next batch while the disk works, use <see cref="BeginFlush"/>, <see cref="RunFlush"/> elsewhere, and
+/// <see cref="EndFlush"/>.
 /// </remarks>
 public sealed class WriteAheadLog : IDisposable
 {
@@ -185,7 +186,8 @@ public sealed class WriteAheadLog : IDisposable
     }
 
     /// <summary>
-    /// Closes the open batch. If this returns true, <see cref="RunFlush"/> and then <see cref="EndFlush"/> must follow before the next one.
+    /// Closes the open batch. If this returns true, <see cref="RunFlush"/> and then <see cref="EndFlush"/> must follow before the next
+    /// call.
     /// </summary>
     public bool BeginFlush()
     {

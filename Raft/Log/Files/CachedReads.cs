@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Raft.Log.Files;
 
-/// <summary>Reads that Linux 5.12 and later answer from memory or refuse, so that they never wait for a disk.</summary>
+/// <summary>
+/// Non-blocking file reads. Linux 5.12 and later serve them from the page cache or refuse them, so they never wait for a disk.
+/// </summary>
 internal static partial class CachedReads
 {
     // The numbers of openat2 and preadv2; AT_FDCWD, O_CLOEXEC, RESOLVE_CACHED and RWF_NOWAIT.

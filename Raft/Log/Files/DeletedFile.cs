@@ -40,7 +40,7 @@ internal static class DeletedFile
 
     private static void Truncate(SafeFileHandle file, DiskThrottle throttle)
     {
-        // After a failure, the close frees the rest.
+        // If a truncation fails, closing the file frees its remaining blocks.
         using (file)
         {
             for (var left = RandomAccess.GetLength(file); left > 0; throttle.Pause())

@@ -19,13 +19,13 @@ internal static class ExtentMap
 {
     private const int HeaderBytes = 2 * sizeof(uint);
 
-    /// <summary>Bytes of the three varints of a piece, each below 2^31.</summary>
+    /// <summary>The maximum bytes of a piece's three varints, each of which is below 2^31.</summary>
     private const int PieceBytesMax = 15;
 
     /// <summary>The largest gap between two extents that one read spans. Reading the gap is faster than a second read.</summary>
     private const int GapBytesMax = 32 << 10;
 
-    /// <summary>Bytes of one read of several extents.</summary>
+    /// <summary>The maximum size of a single read that covers several extents.</summary>
     private const int WindowBytesMax = 512 << 10;
 
     /// <summary>The segment that holds more than half of a part's bytes in consecutive extents; 0 if there is none.</summary>
@@ -83,7 +83,7 @@ internal static class ExtentMap
     /// <param name="destination">Receives the range.</param>
     public static PartRead Read(IFile map, IFile segment, int position, Span<byte> destination)
     {
-        // A half is never larger than twice its part.
+        // Each half of the map is at most twice the size of its part, which bounds the buffer even if the file is too long.
         var buffer = ByteArrays.Rent((int)Math.Min(map.Length, 4L * LogLimits.PartBytesMax));
         var file = buffer.AsSpan(0, map.ReadAt(buffer, 0));
         var first = PiecesOf(file);
@@ -168,7 +168,7 @@ internal static class ExtentMap
         return true;
     }
 
-    /// <summary>The part of a range that lies between 0 and an end.</summary>
+    /// <summary>Clips a range to the interval from 0 to <c>end</c>.</summary>
     private static (int Start, int Count) Clip(long start, int length, int end)
     {
         var clipped = (int)Math.Clamp(start, 0, end);

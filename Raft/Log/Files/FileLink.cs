@@ -38,7 +38,7 @@ internal sealed unsafe partial class FileLink
         }
         catch (EntryPointNotFoundException)
         {
-            // The C library is older than statx.
+            // The C library is too old to have statx.
             _inode = 0;
         }
     }

@@ -91,7 +91,7 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
 
         public void Wait()
         {
-            // The work ended before it was returned.
+            // There is nothing to wait for: Start has already run the work synchronously.
         }
     }
 
@@ -104,7 +104,7 @@ public sealed class OverlayFileSystem : IFileSystem, IDisposable
 
         public long Length { get; private set; } = path is null ? 0 : new FileInfo(path).Length;
 
-        // Open only while it is used, because a folder can have more files than a process has descriptors.
+        // The underlying file on disk. It is open only while in use, because a folder can have more files than a process has descriptors.
         private IFile? Below => _below ??= path is null ? null : DiskFileSystem.OpenToRead(path);
 
         public int ReadAt(Span<byte> destination, long offset)

@@ -199,7 +199,7 @@ internal sealed class PartFiles(IFileSystem files)
         }
     }
 
-    /// <summary>Changes names in the folder, unless the log is closed.</summary>
+    /// <summary>Runs an action that creates, renames or deletes files, unless the log is closed.</summary>
     public void Change(Action change)
     {
         lock (_names)

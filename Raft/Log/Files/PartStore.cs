@@ -122,7 +122,9 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Opens the parts of the pass that are in use and not verified, one by one. The caller disposes of each.</summary>
+    /// <summary>
+    /// Opens, one by one, the parts that are in use and that the current scrub pass has not verified. The caller disposes of each.
+    /// </summary>
     public IEnumerable<IStoredBytes> OpenUnverified()
     {
         ulong[] numbers;
@@ -167,7 +169,7 @@ public sealed class PartStore
             }
         }
 
-        // A damaged snapshot may refer to any file.
+        // The parts of a damaged snapshot are unknown, so it must be assumed to need any part.
         var damaged = snapshots.Keys.Where(name => snapshots[name] is null).ToList();
         foreach (var number in unnamed)
         {
@@ -189,7 +191,7 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>The reference of a part of this store; null for other bytes.</summary>
+    /// <summary>Returns the reference for <c>bytes</c> if that object is a part of this store; otherwise null.</summary>
     internal PartReference? Find(IStoredBytes bytes) => bytes is Part part && part.Store == this ? part.Reference : null;
 
     /// <summary>Opens another handle to a part. The caller must already have a reference to it.</summary>
@@ -244,7 +246,8 @@ public sealed class PartStore
     }
 
     /// <summary>
-    /// Keeps parts until a snapshot's file is deleted. If the file replaces another one, the parts of both stay: a crash can leave either.
+    /// Keeps parts until a snapshot's file is deleted. If the file replaces one of the same name, the parts of both are kept, because
+    /// either file may be there after a crash.
     /// </summary>
     internal void HoldFor(string snapshot, IReadOnlyList<PartReference> parts)
     {
@@ -488,7 +491,7 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>One user's hold on a part.</summary>
+    /// <summary>A handle to a part, which keeps the part's file until it is disposed.</summary>
     private sealed class Part(PartStore store, PartReference reference) : IStoredBytes
     {
         private int _isDisposed;

@@ -16,7 +16,7 @@ internal sealed class SegmentUses
     private const int QuietLooks = 10;
 
     /// <summary>
-    /// Calls of <see cref="Look"/> before a failed attempt to empty a segment is repeated, unless the disk is short of space.
+    /// The number of calls of <see cref="Look"/> before a failed attempt to empty a segment is repeated, unless the disk is short of space.
     /// </summary>
     private const int PauseLooks = 60;
 
@@ -88,7 +88,7 @@ internal sealed class SegmentUses
         }
     }
 
-    /// <summary>From now on, no part is added to a segment with a lower number than this one.</summary>
+    /// <summary>Stops parts from being added to segments whose number is below <c>segment</c>.</summary>
     public void CloseBefore(ulong segment)
     {
         lock (_gate)

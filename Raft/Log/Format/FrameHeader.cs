@@ -6,8 +6,9 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>
 /// The frame that ends a batch, which is one write to the log. It has its own sectors after the batch's records. It contains the position
 /// and number of the batch, followed by a copy of every record header. So a single damaged sector never affects both a header and its copy.
-/// Little-endian: magic 8, checksum 4, count 4, sequence 8, segment 8, start 4, record bytes 4, zeros 24. The checksum covers everything
-/// after it, including the copies, and starts from the segment's salt, a seed that differs between segments.
+/// The little-endian fields and their sizes in bytes: magic 8, checksum 4, count 4, sequence 8, segment 8, start 4, record bytes 4, zeros
+/// 24. The checksum covers everything after it, including the copies, and starts from the segment's salt, a seed that differs between
+/// segments.
 /// </summary>
 internal readonly record struct FrameHeader
 {

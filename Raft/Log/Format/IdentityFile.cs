@@ -4,9 +4,9 @@ using Wetware.Core;
 namespace Wetware.Raft.Log.Format;
 
 /// <summary>
-/// The owner and the layout of a data folder. The file contains two copies in separate sectors. Little-endian: magic 8, checksum 4, version
-/// 4, cluster 8, node 8, incarnation 8, segment bytes 4, sector bytes 4. The checksum covers everything after it. The incarnation is a
-/// random number that identifies this folder.
+/// The owner and the layout of a data folder. The file contains two copies in separate sectors. The little-endian fields and their sizes in
+/// bytes: magic 8, checksum 4, version 4, cluster 8, node 8, incarnation 8, segment bytes 4, sector bytes 4. The checksum covers everything
+/// after it. The incarnation is a random number that identifies this folder.
 /// </summary>
 internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBytes, int SectorBytes)
 {

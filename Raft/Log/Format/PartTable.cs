@@ -5,8 +5,8 @@ namespace Wetware.Raft.Log.Format;
 
 /// <summary>
 /// Says which ranges of a snapshot's data are in parts, which are immutable files that snapshots share. The snapshot's own file has the
-/// other bytes, and then this table. Each row is little-endian: position in the data 8, number of the file 8, bytes 4, checksum 4.
-/// Invariant: the parts are in order and do not overlap.
+/// other bytes, and then this table. A row's little-endian fields and their sizes in bytes: position in the data 8, number of the file 8,
+/// length 4, checksum 4. Invariant: the parts are in order and do not overlap.
 /// </summary>
 internal sealed class PartTable
 {

@@ -5,9 +5,10 @@ using Wetware.Core;
 namespace Wetware.Raft.Log.Format;
 
 /// <summary>
-/// The fixed part of a record, with the same layout in memory and on disk. The payload follows, padded with zeros to 8 bytes.
-/// Little-endian: checksum 4, length 4, type 1, entry type 1, flags 2, batch 4, group 8, term 8, index 8, extra 8. The checksum covers
-/// everything after it and starts from the segment's salt, so that bytes of another segment or an earlier use of the file never match.
+/// The fixed part of a record, with the same layout in memory and on disk. The payload follows, padded with zeros to 8 bytes. The
+/// little-endian fields and their sizes in bytes: checksum 4, length 4, type 1, entry type 1, flags 2, batch 4, group 8, term 8, index 8,
+/// extra 8. The checksum covers everything after it and starts from the segment's salt, so that bytes of another segment or an earlier use
+/// of the file never match.
 /// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1, Size = Bytes)]
 internal readonly record struct RecordHeader
@@ -47,7 +48,9 @@ internal readonly record struct RecordHeader
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Padded(int length) => Bytes + ((length + 7) & ~7);
 
-    /// <summary>The size of such a record in its batch, including the copy of its header at the end of the batch.</summary>
+    /// <summary>
+    /// The space that a record with a payload of <c>length</c> bytes takes in its batch, including the copy of its header at the end.
+    /// </summary>
     public static int Occupied(int length) => Padded(length) + Bytes;
 
     /// <summary>Writes the header, the payload, the padding and the checksum, exactly <see cref="Padded"/> bytes.</summary>

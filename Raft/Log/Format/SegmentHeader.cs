@@ -4,17 +4,18 @@ using Wetware.Core;
 namespace Wetware.Raft.Log.Format;
 
 /// <summary>
-/// The first sector of a segment, synced before the segment is used. Little-endian: magic 8, checksum 4, version 4, number 8, incarnation
-/// 8. The checksum covers everything after it. A segment below the full size continues with its size 4 and a checksum of that 4; in others,
-/// these are zeros. From <see cref="SealFormatMin"/> on, a seal 8 follows once a later segment has a batch on disk. The seal marks the
-/// segment as not being the last one. The incarnation is a random number that identifies the data folder.
+/// The first sector of a segment, synced before the segment is used. The little-endian fields and their sizes in bytes: magic 8, checksum
+/// 4, version 4, number 8, incarnation 8. The checksum covers everything after it. In a segment below the full size, its size (4 bytes) and
+/// a checksum of the size (4 bytes) follow. Full-size segments have zeros there. From <see cref="SealFormatMin"/> on, an 8-byte seal
+/// follows once a later segment has a batch on disk. The seal marks the segment as not being the last one. The incarnation is a random
+/// number that identifies the data folder.
 /// </summary>
 internal static class SegmentHeader
 {
     public const int Bytes = 32;
     public const int Version = 1;
 
-    /// <summary>The bytes of a header with a size.</summary>
+    /// <summary>The length of the header including the segment's size and the checksum of that size.</summary>
     public const int SizedBytes = Bytes + 8;
 
     /// <summary>The first format of a folder in which segments are sealed.</summary>

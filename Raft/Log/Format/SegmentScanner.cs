@@ -82,7 +82,7 @@ internal ref struct SegmentScanner
         Repairable,
     }
 
-    /// <summary>The number of bytes at the end that are known to be zeros. No search touches them.</summary>
+    /// <summary>The number of bytes at the end of the segment that are known to be zeros. Searches skip them.</summary>
     public int ZeroBytes { get; init; }
 
     private readonly int SearchEnd => _segment.Length - ZeroBytes;

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Raft.Log.Format;
 
 /// <summary>
-/// A chunk of a snapshot's data in its file: checksum 4, length 4, data. The checksum starts from the chunk's number and covers everything
-/// after it.
+/// A chunk of a snapshot's data in its file: a 4-byte checksum, a 4-byte length, and the data. The checksum starts from the chunk's number
+/// and covers everything after it.
 /// </summary>
 internal static class SnapshotChunk
 {

@@ -6,9 +6,10 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>
 /// A group's hard state and first index, saved so that the log segments that recorded them can be deleted. Each group has a pair of slots
 /// in the state file, each in its own sector. One is synced before the other is written, so that an interrupted write leaves the older
-/// slot, and a damaged sector leaves the other copy. Little-endian: magic 8, checksum 4, flags 4, group 8, sequence 8, batch 8, oldest
-/// segment 8, term 8, vote 8, commit 8, offset 8, offset term 8, and, if a flag says so, the last lost entry 8 and the term of its report
-/// 8. The checksum covers everything after it and starts from the folder's incarnation, a random number that identifies the folder.
+/// slot, and a damaged sector leaves the other copy. The little-endian fields and their sizes in bytes: magic 8, checksum 4, flags 4, group
+/// 8, sequence 8, batch 8, oldest segment 8, term 8, vote 8, commit 8, offset 8, offset term 8, and, if a flag says so, the last lost entry
+/// 8 and the term of its report 8. The checksum covers everything after it and starts from the folder's incarnation, a random number that
+/// identifies the folder.
 /// </summary>
 internal readonly record struct StateSlot
 {
@@ -22,7 +23,7 @@ internal readonly record struct StateSlot
 
     public GroupId Group { get; init; }
 
-    /// <summary>Counts the writes to the pair.</summary>
+    /// <summary>The number of writes to this pair of slots. The slot with the higher number is the newer one.</summary>
     public ulong Sequence { get; init; }
 
     /// <summary>The number of the last log batch (one write and sync) whose changes the slot includes.</summary>
