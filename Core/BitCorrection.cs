@@ -21,8 +21,8 @@ internal static class BitCorrection
         var syndrome = BinaryPrimitives.ReadUInt32LittleEndian(stored) ^ Crc32C.Append(seed, stored[4..]);
         var found = uint.IsPow2(syndrome) ? (int)uint.TrailingZeroCount(syndrome) : -1;
 
-        // Searches from the last bit backwards. A bit changes the checksum as the following bit does, after one more step of the polynomial
-        // division.
+        // Search from the last bit backwards for a bit whose flip explains the mismatch. Flipping the last bit changes the checksum by the
+        // polynomial. For each earlier bit, that change goes through one more step of the CRC's division.
         var effect = Polynomial;
         for (var bit = (stored.Length * 8) - 1; bit >= 32 && found < 0 && syndrome != 0; bit--)
         {

@@ -11,10 +11,10 @@ namespace Wetware.Core;
 /// </summary>
 internal static class ByteArrays
 {
-    /// <summary>The most bytes that the pool keeps in large arrays. Further returned arrays are left to the garbage collector.</summary>
+    /// <summary>The maximum bytes that the pool keeps in large arrays. Further returned arrays are left to the garbage collector.</summary>
     public const long KeptBytesMax = 64L << 20;
 
-    /// <summary>The most bytes that are kept in large arrays while the heap is near its limit.</summary>
+    /// <summary>The maximum bytes that are kept in large arrays while the heap is near its limit.</summary>
     public const long TightBytesMax = 4L << 20;
 
     /// <summary>The number of array sizes between two powers of two. So an array is at most a quarter larger than requested.</summary>
@@ -81,7 +81,9 @@ internal static class ByteArrays
 
     private static ArrayShelf ShelfOf(int size) => LazyInitializer.EnsureInitialized(ref s_kept[ClassOf(size)], static () => new());
 
-    /// <summary>Numbers the sizes that <see cref="SizeFor"/> returns: 20 KiB is 56, 24 KiB is 57, and 40 KiB is 60.</summary>
+    /// <summary>
+    /// Returns the index of the size class for a size from <see cref="SizeFor"/>: 20 KiB is class 56, 24 KiB is 57, and 40 KiB is 60.
+    /// </summary>
     private static int ClassOf(int size)
     {
         var doublings = BitOperations.Log2((uint)size - 1);

@@ -22,7 +22,8 @@ public static class Crc32C
     private const int LaneBytes = 512;
 
     /// <summary>
-    /// A table that advances a checksum over one lane of zeros, by each of its four bytes. It joins the checksums of the lanes.
+    /// A lookup table that advances a checksum over one lane of zeros, with one lookup for each of the checksum's four bytes. It is used to
+    /// combine the lanes' checksums.
     /// </summary>
     private static readonly uint[] s_afterLane = MakeTable();
 

@@ -33,7 +33,7 @@ internal sealed class LruCache<TKey, TValue>(long capacity)
         return true;
     }
 
-    /// <summary>Adds or replaces a value. One that is heavier than the capacity leaves the cache empty.</summary>
+    /// <summary>Adds or replaces a value. A value whose weight exceeds the capacity evicts all entries, including itself.</summary>
     public void Set(TKey key, TValue value, long weight)
     {
         Remove(key);

@@ -81,12 +81,12 @@ internal static class PackageVersions
 
     private static List<(string Name, string Version)> Find()
     {
-        // Plugins in other load contexts can have a release of their own.
+        // Check only this assembly's load context, because plugins in other contexts may use a different Wetware release.
         var context = AssemblyLoadContext.GetLoadContext(typeof(PackageVersions).Assembly) ?? AssemblyLoadContext.Default;
         var names = Names;
 
-        // Skip the loading in a bundled program such as ww, which has only one version by construction. It would load ww's web server
-        // without need.
+        // Skip the loading in a bundled program such as ww, which has only one version by construction. Loading all packages would
+        // needlessly load ww's web server.
         if (context == AssemblyLoadContext.Default && !(AppContext.TryGetSwitch("Wetware.IsBundled", out var isBundled) && isBundled))
         {
             LoadReferenced(names);
@@ -127,7 +127,7 @@ internal static class PackageVersions
             }
             catch (Exception failure) when (failure is IOException or BadImageFormatException)
             {
-                // An assembly that cannot be loaded cannot run beside the others either.
+                // Ignored: an assembly that cannot be loaded never runs, so its version does not matter.
             }
         }
     }

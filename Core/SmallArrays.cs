@@ -4,8 +4,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Core;
 
 /// <summary>
-/// The pool of small arrays. Their sizes are powers of two, and each size has its own limit. Each thread keeps a few
-/// arrays of each size, which need no lock, and exchanges half of them at a time with the shared ones. Safe for concurrent use.
+/// The pool of small arrays. Their sizes are powers of two, and each size has its own limit. Each thread keeps a few arrays of each size,
+/// which need no lock, and exchanges half of them at a time with the shared pool. Safe for concurrent use.
 /// </summary>
 internal static class SmallArrays
 {
@@ -15,7 +15,9 @@ internal static class SmallArrays
     private const int BytesMin = 16;
     private const int Sizes = 11;
 
-    /// <summary>The most arrays of one size that the pool keeps. A busy connection has about as many calls in progress.</summary>
+    /// <summary>
+    /// The maximum number of arrays of one size that the pool keeps. A busy connection has about as many calls in progress.
+    /// </summary>
     private const int CountMax = 4096;
 
     /// <summary>
@@ -24,7 +26,10 @@ internal static class SmallArrays
     private const int KeptBytesMax = 8 << 20;
     private const int TightBytesMax = 512 << 10;
 
-    /// <summary>The most arrays of one size that a thread keeps, and the most bytes that they take unless there is only one.</summary>
+    /// <summary>
+    /// The maximum number of arrays of one size that a thread keeps. <c>OwnBytesMax</c> limits their total size, but one array is always
+    /// allowed.
+    /// </summary>
     private const int OwnMax = 16;
     private const int OwnBytesMax = 8 << 10;
 
@@ -91,7 +96,9 @@ internal static class SmallArrays
         return ref own;
     }
 
-    /// <summary>Moves arrays to their shelf, or leaves them to the garbage collector if that is full.</summary>
+    /// <summary>
+    /// Moves a thread's arrays to the shared pool for their size, or leaves them to the garbage collector if that pool is full.
+    /// </summary>
     private static void Share(int size, Span<byte[]?> arrays)
     {
         var count = s_shelves[size].Count + arrays.Length;

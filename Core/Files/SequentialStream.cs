@@ -1,6 +1,9 @@
 namespace Wetware.Core.Files;
 
-/// <summary>A stream that cannot seek. It supports a synchronous read or write only if it overrides the method that takes a span.</summary>
+/// <summary>
+/// The base class of streams that cannot seek. A subclass supports synchronous reads or writes by overriding the overload that takes a
+/// span.
+/// </summary>
 internal abstract class SequentialStream(FileAccess access) : Stream
 {
     public override bool CanRead => access != FileAccess.Write;

@@ -59,7 +59,7 @@ internal static class HostParser
         );
     }
 
-    /// <summary>A decimal, octal or hexadecimal number, reduced to 2^32 if it is larger; -1 for other text.</summary>
+    /// <summary>Parses a decimal, octal or hexadecimal number, capped at 2^32. Returns -1 for other text.</summary>
     private static long Number(ReadOnlySpan<char> text)
     {
         var radix =

@@ -4,7 +4,8 @@ namespace Wetware.Core.Identity;
 public enum CryptoProvider
 {
     /// <summary>
-    /// What the environment variable <c>WW_CRYPTO</c> names. Without it, <see cref="System"/> on Linux and <see cref="Managed"/> elsewhere.
+    /// The provider that the environment variable <c>WW_CRYPTO</c> names. If it is not set, <see cref="System"/> on Linux and
+    /// <see cref="Managed"/> elsewhere.
     /// </summary>
     Auto,
 

@@ -9,7 +9,7 @@ namespace Wetware.Core.Identity;
 /// <summary>The two curves of libp2p that the base library does not have. Their code is only loaded when a key needs it.</summary>
 internal static class Curves
 {
-    /// <summary>The length of both parts of an Ed25519 key.</summary>
+    /// <summary>The length in bytes of an Ed25519 seed, and also of its public key.</summary>
     internal const int Ed25519Bytes = 32;
 
     /// <summary>The public key for an Ed25519 seed (RFC 8032).</summary>

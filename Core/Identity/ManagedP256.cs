@@ -48,7 +48,7 @@ internal sealed class ManagedP256 : P256Provider
             return false;
         }
 
-        // The signer accepts only strict DER, and throws nothing for other bytes.
+        // The signer accepts only strict DER. For other bytes, it returns false instead of throwing.
         var signer = new DsaDigestSigner(new ECDsaSigner(), new Sha256Digest());
         signer.Init(forSigning: false, key);
         signer.BlockUpdate(message);

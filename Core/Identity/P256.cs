@@ -61,14 +61,14 @@ internal static class P256
     /// <summary>The SubjectPublicKeyInfo of a point.</summary>
     internal static byte[] InfoOf(ReadOnlySpan<byte> point) => [.. Head, .. point];
 
-    /// <summary>Makes 32 random bytes, from a new private key.</summary>
+    /// <summary>Returns 32 random bytes: the SHA-256 of a newly generated private key.</summary>
     internal static byte[] NewSecret(P256Provider provider)
     {
         using var key = provider.Create();
         return SHA256.HashData(key.ExportScalar());
     }
 
-    /// <summary>Derives a private key from a secret, always the same one.</summary>
+    /// <summary>Derives a private key from a secret. The same secret and purpose always give the same key.</summary>
     internal static P256Key Derive(P256Provider provider, ReadOnlySpan<byte> secret, ReadOnlySpan<byte> purpose)
     {
         var number = new byte[CoordinateBytes];

@@ -9,7 +9,7 @@ internal abstract class P256Key : IDisposable
     /// <summary>The public key, as the two coordinates of its point. Callers must not change the array.</summary>
     public abstract byte[] Point { get; }
 
-    /// <summary>The private number, big-endian.</summary>
+    /// <summary>The private scalar, big-endian.</summary>
     public abstract byte[] ExportScalar();
 
     /// <summary>Makes a copy for another owner.</summary>

@@ -46,7 +46,7 @@ internal abstract class P256Provider
     /// <summary>Makes a random key that is used only for key agreement (ECDH), not for signing.</summary>
     public virtual P256Key CreateForAgreement() => Create();
 
-    /// <summary>Makes the key of a private number, which is big-endian, above zero and below the order of the curve.</summary>
+    /// <summary>Creates a key from its private scalar, which is big-endian, above zero and below the order of the curve.</summary>
     public abstract P256Key Import(byte[] scalar);
 
     /// <summary>Reads a private key from PEM text: PKCS #8 or SEC 1.</summary>

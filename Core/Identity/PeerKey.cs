@@ -16,8 +16,8 @@ public sealed class PeerKey : IDisposable
 
     private PeerKey(P256Key key, byte[]? seed, Membership membership)
     {
-        // Check the package versions here, because every node and client loads a key when it starts. That includes those of releases up to
-        // 0.6.3, which have no check of their own.
+        // Check the package versions here, because every node and client loads a key when it starts. That includes nodes and clients of
+        // releases up to 0.6.3, which have no check of their own.
         PackageVersions.RequireSame();
         (_key, _seed, _membership) = (key, seed, membership);
         Public = seed is null ? PublicKey.FromEcdsa(key) : PublicKey.FromEd25519(Curves.PublicOfEd25519(seed));
@@ -50,7 +50,7 @@ public sealed class PeerKey : IDisposable
 
     /// <summary>Makes a new random key.</summary>
     /// <param name="kind">ECDSA or Ed25519.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The kind is another one.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The kind is neither ECDSA nor Ed25519.</exception>
     public static PeerKey Create(KeyKind kind = KeyKind.Ecdsa) => Create(kind, CryptoProvider.Auto);
 
     /// <summary>Parses a key from PEM text.</summary>

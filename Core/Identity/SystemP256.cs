@@ -27,7 +27,7 @@ internal sealed class SystemP256 : P256Provider
         try
         {
             key.ImportFromPem(pem);
-            // The import also accepts a public key. The export of the private key fails for it.
+            // The import also accepts a public key. Exporting the private parameters throws for such a key, which rejects it.
             if (key.ExportParameters(includePrivateParameters: true).Curve.Oid?.Value == P256.Oid)
             {
                 return new Key(key);

@@ -6,7 +6,7 @@ internal static class BooleanText
     /// <exception cref="ValueException">The text is no truth value.</exception>
     public static bool Parse(string text) => Find(text) ?? throw new ValueException("true or false (also yes, no, on, off, 1, 0)", text);
 
-    /// <summary>The value; null if the text is none.</summary>
+    /// <summary>Parses a truth value; null if the text is not one.</summary>
     public static bool? Find(string text) =>
         text.Trim().ToUpperInvariant() switch
         {

@@ -5,7 +5,7 @@ namespace Wetware.Core.Text;
 
 /// <summary>
 /// Reads points in time: ISO 8601 (<c>2026-12-24T18:00Z</c>), names of months (<c>24 Dec 2026</c>), Unix time (<c>@1798135200</c>), and
-/// numbers in any order that only one date fits (<c>24.12.2026</c>, but not <c>01/02/2026</c>).
+/// numeric dates in any order if they are unambiguous (<c>24.12.2026</c>, but not <c>01/02/2026</c>).
 /// </summary>
 internal static class DateText
 {
@@ -110,7 +110,9 @@ internal static class DateText
         return DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, zone, out found) ? found : null;
     }
 
-    /// <summary>The different dates that some numbers can mean, each in a form that means only one.</summary>
+    /// <summary>
+    /// Returns each date that the numbers can mean, in an unambiguous format. For 01/02/2026, these are 2026-01-02 and 2026-02-01.
+    /// </summary>
     private static IEnumerable<string> Readings(string[] numbers)
     {
         var (order, written) =

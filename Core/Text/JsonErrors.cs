@@ -3,7 +3,10 @@ using System.Text.Json;
 
 namespace Wetware.Core.Text;
 
-/// <summary>Explains an error in JSON to the author of the text. The framework counts lines from 0, and gives advice to programmers.</summary>
+/// <summary>
+/// Rewords a JSON parse error for the person who wrote the JSON. The messages of .NET count lines from 0, and give advice meant for
+/// programmers.
+/// </summary>
 internal static class JsonErrors
 {
     /// <summary>Returns text such as "line 2: the JSON object contains a trailing comma".</summary>

@@ -13,7 +13,7 @@ internal static class NumberText
     public static T Whole<T>(string text)
         where T : IBinaryInteger<T>, IMinMaxValue<T> => Narrow<T>(Whole(text), AnyWhole, text);
 
-    /// <summary>Reads a whole number of any type.</summary>
+    /// <summary>Reads a whole number as a decimal, without checking the range of an integer type.</summary>
     /// <exception cref="ValueException">The text is no whole number.</exception>
     public static decimal Whole(string text)
     {

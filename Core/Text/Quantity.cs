@@ -26,7 +26,9 @@ internal readonly record struct Quantity(string Number, string Unit)
         return rest is ['-' or '+', .. var digits] ? digits : rest;
     }
 
-    /// <summary>Takes a number, its unit and the white space around that from the start of a text.</summary>
+    /// <summary>
+    /// Parses a number and its unit at the start of <c>rest</c>, and advances <c>rest</c> past them and any following white space.
+    /// </summary>
     public static Quantity Take(ref ReadOnlySpan<char> rest)
     {
         var end = rest.IndexOfAnyExcept(s_numberCharacters) is >= 0 and var other ? other : rest.Length;

@@ -17,7 +17,7 @@ internal static class SizeText
     public static T Parse<T>(string text)
         where T : IBinaryInteger<T>, IMinMaxValue<T> => NumberText.Narrow<T>(Parse(text), Expected, text);
 
-    /// <summary>Reads a size of any type.</summary>
+    /// <summary>Reads a size as a decimal, without checking the range of an integer type.</summary>
     /// <exception cref="ValueException">The text is no size.</exception>
     public static decimal Parse(string text)
     {

@@ -6,8 +6,8 @@ using System.Text;
 namespace Wetware.Core.Text;
 
 /// <summary>
-/// Decodes the parts of a text in UTF-8, UTF-16 or UTF-32, and turns each line end into LF. The first bytes tell the encoding: a byte order
-/// mark, or the zeros of a first character in ASCII.
+/// Decodes a text piece by piece, in UTF-8, UTF-16 or UTF-32, and turns each line end into LF. The first bytes tell the encoding: a byte
+/// order mark, or the zeros of a first character in ASCII.
 /// </summary>
 /// <param name="name">The name of the text, for messages.</param>
 internal sealed class TextDecoder(string name)

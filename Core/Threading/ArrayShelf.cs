@@ -9,7 +9,7 @@ internal sealed class ArrayShelf
     private readonly Lock _gate = new();
     private readonly Stack<byte[]> _arrays = new();
 
-    /// <summary>The number of arrays. It can be outdated at once.</summary>
+    /// <summary>The number of arrays. Another thread can change it at any time.</summary>
     public int Count => _arrays.Count;
 
     /// <summary>Takes arrays until the destination is full or the shelf is empty, and returns their number.</summary>
@@ -38,7 +38,7 @@ internal sealed class ArrayShelf
         }
     }
 
-    /// <summary>Leaves all arrays to the garbage collector, and returns their bytes.</summary>
+    /// <summary>Leaves all arrays to the garbage collector, and returns their total size in bytes.</summary>
     public long Clear()
     {
         lock (_gate)

@@ -53,7 +53,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// <summary>Decides whether a batch has room for the next request. Runs under the lock.</summary>
     /// <param name="batch">The batch; not empty.</param>
     /// <param name="next">The request.</param>
-    /// <param name="bytes">The size of both, by <see cref="SizeOf"/>.</param>
+    /// <param name="bytes">The combined size of the batch and the request, by <see cref="SizeOf"/>.</param>
     protected virtual bool Fits(List<T> batch, T next, long bytes) => true;
 
     protected virtual int SizeOf(T request) => 0;

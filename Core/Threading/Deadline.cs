@@ -13,7 +13,7 @@ internal readonly struct Deadline : IDisposable
 
     public Deadline(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
-        // A source with the timer of another clock cannot be reset, and so never enters the pool.
+        // Only sources on the system clock are pooled. A source with a custom TimeProvider cannot be reset for reuse.
         _source = time == TimeProvider.System ? Pool<CancellationTokenSource>.Rent() : new(Timeout.InfiniteTimeSpan, time);
         _source.CancelAfter(timeout);
         _link = cancellationToken.Cancels(_source);

@@ -4,7 +4,7 @@ namespace Wetware.Core.Threading;
 
 /// <summary>
 /// A bounded pool of objects of one type. Safe for concurrent use. Each thread keeps a few objects of its own, which need no lock, and
-/// exchanges half of them at a time with the shared ones. The garbage collector frees objects beyond the limit. Invariant: there is one
+/// exchanges half of them at a time with the shared pool. The garbage collector frees objects beyond the limit. Invariant: there is one
 /// pool per type, because the per-thread objects are in a static field of the generic type.
 /// </summary>
 internal sealed class ObjectPool<T>(int countMax)
@@ -12,7 +12,7 @@ internal sealed class ObjectPool<T>(int countMax)
 {
     private const int OwnMax = 32;
 
-    /// <summary>The most shared objects that are kept while the heap is near its limit.</summary>
+    /// <summary>The maximum number of shared objects that are kept while the heap is near its limit.</summary>
     private const int TightCountMax = 512;
 
     [ThreadStatic]

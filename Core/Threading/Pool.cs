@@ -1,11 +1,12 @@
 namespace Wetware.Core.Threading;
 
-/// <summary>The <see cref="ObjectPool{T}"/> of a type that needs no arguments. Safe for concurrent use.</summary>
+/// <summary>The shared <see cref="ObjectPool{T}"/> for a type with a parameterless constructor. Safe for concurrent use.</summary>
 internal static class Pool<T>
     where T : class, new()
 {
     /// <summary>
-    /// The most objects that are kept: as many as a busy client has calls in progress. Further ones are left to the garbage collector.
+    /// The maximum number of objects that are kept: as many as a busy client has calls in progress. Further ones are left to the garbage
+    /// collector.
     /// </summary>
     private const int KeptMax = 4096;
 

@@ -22,7 +22,9 @@ internal struct PooledTaskBuilder<T>
 
     public static PooledTaskBuilder<T> Create() => default;
 
-    /// <summary>Runs the method up to its first wait, and undoes its changes of the thread's contexts.</summary>
+    /// <summary>
+    /// Runs the async method until it first suspends, and then restores the thread's execution and synchronization contexts.
+    /// </summary>
     public readonly void Start<TMachine>(ref TMachine machine)
         where TMachine : IAsyncStateMachine => default(AsyncValueTaskMethodBuilder).Start(ref machine);
 

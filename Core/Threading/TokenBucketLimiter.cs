@@ -10,7 +10,9 @@ internal sealed class TokenBucketLimiter(long tokensPerSecond, long burst, TimeP
     private readonly long _start = clock.GetTimestamp();
     private TokenBucket _bucket = new(tokensPerSecond, burst, TimeSpan.Zero);
 
-    /// <summary>Takes tokens if there are enough, from 1 to the burst.</summary>
+    /// <summary>
+    /// Takes tokens if enough are available, and returns whether it did. <c>tokens</c> must be between 1 and the burst size.
+    /// </summary>
     public bool TryAcquire(long tokens)
     {
         lock (_lock)

@@ -11,7 +11,7 @@ internal sealed class WorkQueue : IWorkItem
     private readonly ConcurrentQueue<IWorkItem> _items = new();
     private bool _isScheduled;
 
-    /// <summary>Adds an item. <see cref="Run"/> or <see cref="Schedule"/> must follow.</summary>
+    /// <summary>Adds an item. The caller must then call <see cref="Run"/> or <see cref="Schedule"/>.</summary>
     public void Add(IWorkItem item) => _items.Enqueue(item);
 
     /// <summary>Runs the items on this thread.</summary>
