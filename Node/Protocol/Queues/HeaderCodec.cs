@@ -60,7 +60,7 @@ public static class HeaderCodec
         message.WriteTo(output);
     }
 
-    /// <summary>Whether <see cref="Decode"/> would succeed. It allocates nothing then.</summary>
+    /// <summary>Whether <see cref="Decode"/> would succeed. It allocates nothing for well-formed headers.</summary>
     internal static bool IsWellFormed(ReadOnlyMemory<byte> bytes)
     {
         try
@@ -87,7 +87,8 @@ public static class HeaderCodec
             var name = header.Name;
             var value = header.Value;
 
-            // Pointers can share a text, and empty structs take no room. So a small message could claim any size.
+            // In Cap'n Proto, many pointers can share one text, and empty structs take no space, so a small message could decode to any
+            // size. Limit the decoded size to the encoded size.
             left -= sizeof(ulong) + name.Length + value.Length;
             if (left < 0)
             {

@@ -5,7 +5,10 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
 {
     public const int HashBytes = 16;
 
-    /// <summary>The longest lifetime of a record, which equals the longest lease. A command with a longer lifetime is malformed.</summary>
+    /// <summary>
+    /// The longest lifetime of an idempotency record (the stored reply), which equals the longest lease. A command with a longer lifetime
+    /// is malformed.
+    /// </summary>
     public static TimeSpan LifetimeMax => TimeSpan.FromDays(1);
 
     public ReadOnlyMemory<byte> Note { get; init; }
@@ -19,8 +22,8 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
     public uint Queue { get; init; }
 
     /// <summary>
-    /// The most bytes of a note, the caller's data that is stored with the record. It has room for the summary of a queue, or below cluster
-    /// level 6 only for the entry of a lock holder. A command with a larger note is malformed.
+    /// The maximum size of a note, the caller's data that is stored with the record. It has room for the summary of a queue, or below
+    /// cluster level 6 only for the entry of a lock holder. A command with a larger note is malformed.
     /// </summary>
     public static int NoteBytesMax(int level) => level >= FeatureLevel.IdempotentAdministration ? 16 << 10 : 2 << 10;
 

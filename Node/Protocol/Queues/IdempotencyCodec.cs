@@ -3,7 +3,9 @@ using Wetware.Capnp;
 
 namespace Wetware.Protocol.Queues;
 
-/// <summary>Encodes commands with idempotency keys, and their records.</summary>
+/// <summary>
+/// Encodes commands with idempotency keys, and their records. A record stores the first reply, so that a repeated command gets it too.
+/// </summary>
 internal static class IdempotencyCodec
 {
     private const int NoteAt = Idempotency.HashBytes + sizeof(ushort);
@@ -15,11 +17,11 @@ internal static class IdempotencyCodec
         return message.GetRoot<Generated.Command.Reader>().Which == Generated.Command.Which.Idempotent;
     }
 
-    /// <summary>The command that is executed.</summary>
+    /// <summary>Returns the command inside an idempotency wrapper, or the command itself if it is not wrapped.</summary>
     public static Generated.Command.Reader Inner(Generated.Command.Reader wire) =>
         wire.Which == Generated.Command.Which.Idempotent ? wire.Idempotent.Command : wire;
 
-    /// <summary>Writes a key, and returns the place for its command.</summary>
+    /// <summary>Writes the wrapper with an idempotency key, and returns the builder for the command inside it.</summary>
     public static Generated.Command.Builder Write(Generated.Command.Builder outer, Idempotency key)
     {
         var wire = outer.InitIdempotent();
@@ -70,8 +72,11 @@ internal static class IdempotencyCodec
         };
     }
 
-    /// <summary>Separates a key from its command, which gets the session. The command is null if it only asks for the record.</summary>
-    /// <exception cref="DecodeException">They are malformed.</exception>
+    /// <summary>
+    /// Splits a wrapped command into its idempotency key and the inner command, which inherits the wrapper's session and sequence number.
+    /// The inner command is null if the request only reads the key's record.
+    /// </summary>
+    /// <exception cref="DecodeException">The key or the command is malformed.</exception>
     public static (Idempotency Key, byte[]? Command) Unwrap(ReadOnlyMemory<byte> command)
     {
         using var reader = new ScratchReader(command);
@@ -92,7 +97,9 @@ internal static class IdempotencyCodec
         return (key, inner.Which == Generated.Command.Which.Tick ? null : message.ToArray());
     }
 
-    /// <summary>Undoes <see cref="Unwrap"/>, and names the account.</summary>
+    /// <summary>
+    /// Wraps a command with an idempotency key, which reverses <see cref="Unwrap"/>, and sets the account that it runs for.
+    /// </summary>
     /// <exception cref="Core.WetwareException">The result is too large.</exception>
     public static byte[] Wrap(Idempotency key, ReadOnlyMemory<byte> command, uint account)
     {
@@ -114,7 +121,7 @@ internal static class IdempotencyCodec
         return record;
     }
 
-    /// <summary>Returns the first reply; null if the record is that of another request.</summary>
+    /// <summary>Decodes the reply that a record stores; null if the same idempotency key was used for a different request.</summary>
     public static QueueReply? DecodeRecord(Idempotency key, ReadOnlyMemory<byte> record)
     {
         if (!record.Span.StartsWith(key.Request.Span))
@@ -126,7 +133,9 @@ internal static class IdempotencyCodec
         return QueueCodec.DecodeReply(record[replyAt..].ToArray()) with { IsReplayed = true, Note = record[NoteAt..replyAt] };
     }
 
-    /// <summary>The reply to a repeat. An empty record stands for none.</summary>
+    /// <summary>
+    /// Encodes the reply to a repeated command: the status Repeated with the stored record, which is empty if the key has none.
+    /// </summary>
     public static byte[] EncodeRepeat(ReadOnlySpan<byte> record)
     {
         using var message = new MessageBuilder();

@@ -26,7 +26,7 @@ public readonly record struct KeyValue(
     /// <summary>By how many seconds the grace period has postponed <see cref="Expires"/> beyond the key's deadline.</summary>
     internal uint PostponedSeconds { get; init; }
 
-    /// <summary>When it expires if no grace period applies; null for never.</summary>
+    /// <summary>When the key would expire without a grace period; null for never.</summary>
     internal DateTimeOffset? Deadline =>
         Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)Expires - (1_000L * PostponedSeconds));
 }

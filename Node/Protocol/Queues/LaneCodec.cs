@@ -2,7 +2,7 @@ using Wetware.Capnp;
 
 namespace Wetware.Protocol.Queues;
 
-/// <summary>Encodes the paces of lanes, and decodes the reports about them.</summary>
+/// <summary>Encodes the rate limits of lanes (sub-queues, such as one for each host of a crawl), and decodes reports about lanes.</summary>
 internal static class LaneCodec
 {
     public static void Write(Generated.Pace.Builder wire, LaneRateLimit pace)

@@ -5,6 +5,6 @@ namespace Wetware.Protocol.Queues;
 /// lane, and the lanes are served in turn. Such a queue detects duplicates, and its limits count keys. A message without a key continues
 /// the work of another message, and is always accepted.
 /// </summary>
-/// <param name="DelayMilliseconds">The delay of a new lane.</param>
-/// <param name="AcceptedMax">The number of keys that a lane accepts; 0 for no limit.</param>
+/// <param name="DelayMilliseconds">The initial delay between two leases of a lane.</param>
+/// <param name="AcceptedMax">The maximum number of dedupe keys that a lane accepts; 0 for no limit.</param>
 internal readonly record struct LaneOptions(uint DelayMilliseconds, ulong AcceptedMax);

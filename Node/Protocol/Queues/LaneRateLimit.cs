@@ -3,8 +3,8 @@ namespace Wetware.Protocol.Queues;
 /// <summary>How fast the messages of a lane (a part of a queue, such as one host of a crawl) are leased from now on.</summary>
 /// <param name="Lane">The message group that identifies the lane.</param>
 /// <param name="LeasesMax">
-/// The most concurrent leases. A lane starts with one, and each update raises its limit by at most one, unless the lane is resting. Zero
-/// leaves this limit and the delay unchanged.
+/// The maximum number of concurrent leases. A lane starts with one, and each update raises its limit by at most one, unless the lane is
+/// resting. Zero leaves this limit and the delay unchanged.
 /// </param>
 /// <param name="DelayMilliseconds">
 /// The time between the end of a lease and the next one. With a delay, the lane has only one lease at a time.
@@ -15,6 +15,9 @@ namespace Wetware.Protocol.Queues;
 /// </param>
 internal sealed record LaneRateLimit(ulong Lane, uint LeasesMax, uint DelayMilliseconds, uint RestMilliseconds = 0, ulong[]? Counts = null)
 {
-    /// <summary>Whether the consumers of the whole queue have paused, so that they need no turns; null for no change.</summary>
+    /// <summary>
+    /// Whether the consumers of the whole queue have paused; null for no change. While they are paused, other queues' lanes for the same
+    /// host do not wait for this queue to take its turn.
+    /// </summary>
     public bool? IsPaused { get; init; }
 }

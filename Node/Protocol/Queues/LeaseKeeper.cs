@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
-/// Keeps a lease alive: extends it each time a third has passed, until it is stopped. If it could not be extended in its whole time, it has
-/// expired and counts as lost.
+/// Keeps a lease alive until it is stopped, by extending the lease after each third of its duration. If no extension succeeds for a whole
+/// duration, the lease has expired and counts as lost.
 /// </summary>
 internal sealed class LeaseKeeper : IAsyncDisposable
 {
@@ -50,7 +50,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         {
             while (true)
             {
-                // Most leases end during this wait, and an exception for each would cost more than the rest of the keeper.
+                // Cancellation does not throw here. Most leases end during this wait, and an exception for each would be the keeper's main
+                // cost.
                 await Task.Delay(_visibility / 3, _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (_stop.IsCancellationRequested)
                 {
@@ -101,7 +102,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
         catch (Exception failure) when (failure is WetwareException or ObjectDisposedException)
         {
-            // A lease can outlive its client.
+            // A failed call or a disposed client does not end the lease, so treat it like a missing reply.
             return null;
         }
         catch (OperationCanceledException) when (!_stop.IsCancellationRequested)

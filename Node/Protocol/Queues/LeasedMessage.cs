@@ -19,6 +19,9 @@ public readonly record struct LeasedMessage(
     /// <summary>Whether payload and headers are left out, because they exceed <see cref="QueueLimits.InlineBytesMax"/>.</summary>
     public bool IsLeftOut { get; init; }
 
-    /// <summary>Whether an earlier lease has expired, so that the consumer should take no other message while it holds this one.</summary>
+    /// <summary>
+    /// Whether the consumer should take no other message while it holds this one. An earlier lease of this message expired, so the message
+    /// may have crashed its consumer.
+    /// </summary>
     internal bool IsAlone { get; init; }
 }

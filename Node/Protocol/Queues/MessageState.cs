@@ -18,6 +18,6 @@ public enum MessageState
     /// <summary>The message has used all its attempts. It stays in the queue until it is revived or dropped.</summary>
     Dead = 4,
 
-    /// <summary>Another message of the same group comes first.</summary>
+    /// <summary>The message waits until the earlier messages of its message group are done.</summary>
     Waiting = 5,
 }

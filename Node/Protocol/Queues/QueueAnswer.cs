@@ -6,7 +6,7 @@ namespace Wetware.Protocol.Queues;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueueAnswer
 {
-    /// <summary>Ok, Malformed or QueueUnknown.</summary>
+    /// <summary>Ok, or why the query failed, such as Malformed or QueueUnknown.</summary>
     public QueueStatus Status { get; init; }
 
     /// <summary>The replicated clock, in Unix milliseconds.</summary>
@@ -30,7 +30,7 @@ public sealed record QueueAnswer
     /// <summary>The keys that Get or List found, or the changes.</summary>
     public IReadOnlyList<KeyValue> Keys { get; init; } = [];
 
-    /// <summary>For keys, the revision of the state. For changes, the revision at which the next query starts.</summary>
+    /// <summary>For Get and List, the current revision of the keys. For Changes, the revision at which the next query starts.</summary>
     public ulong Revision { get; init; }
 
     /// <summary>Whether List has no more keys.</summary>
@@ -45,6 +45,6 @@ public sealed record QueueAnswer
     /// <summary>For Queues, the bytes of the dead letters that each dead-letter queue holds for each source queue.</summary>
     internal IReadOnlyList<(string Source, string Holder, ulong Bytes)> MovedLetters { get; init; } = [];
 
-    /// <summary>For Scan, the recoveries of the queue.</summary>
+    /// <summary>For Scan, how often the queue was restored or recovered, and from which offset on it may have reused offsets.</summary>
     internal QueueRecovery Recovery { get; init; }
 }

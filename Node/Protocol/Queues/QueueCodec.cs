@@ -11,7 +11,7 @@ namespace Wetware.Protocol.Queues;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class QueueCodec
 {
-    /// <summary>Names the account for which an encoded command is carried out.</summary>
+    /// <summary>Sets the account on whose behalf an encoded command is executed.</summary>
     /// <param name="command">The command.</param>
     /// <param name="account">The number of the account; 0 for the cluster itself.</param>
     /// <returns>A copy of the command.</returns>
@@ -27,7 +27,9 @@ public static class QueueCodec
         return message.ToArray();
     }
 
-    /// <summary>The same with the copy in a buffer, which it clears first.</summary>
+    /// <summary>
+    /// Copies an encoded command into <c>copy</c>, which is cleared first, and sets the account on whose behalf it is executed.
+    /// </summary>
     internal static ReadOnlyMemory<byte> ForAccount(ReadOnlyMemory<byte> command, uint account, PooledBuffer copy)
     {
         using var reader = new ScratchReader(command);
@@ -55,7 +57,10 @@ public static class QueueCodec
         message.WriteTo(output);
     }
 
-    /// <summary>Encodes a command without an allocation. Its division into segments depends on earlier messages of the thread.</summary>
+    /// <summary>
+    /// Encodes a command without an allocation. The bytes are not canonical: the division into Cap'n Proto segments depends on what the
+    /// thread encoded before.
+    /// </summary>
     internal static void EncodePooled(QueueCommand command, ulong session, ulong sequence, PooledBuffer output)
     {
         using var message = ScratchBuilder.Begin();
@@ -67,7 +72,9 @@ public static class QueueCodec
     /// <param name="operations">Its operations.</param>
     /// <param name="session">The command session; 0 for none.</param>
     /// <param name="sequence">The number of the command in its session.</param>
-    /// <param name="joins">Whether the group takes runs and ranges.</param>
+    /// <param name="joins">
+    /// Whether consecutive enqueues may be joined into one operation (a run), and consecutive acks into a range.
+    /// </param>
     /// <param name="output">Receives the bytes.</param>
     /// <returns>Whether the bytes have a run or a range.</returns>
     internal static bool EncodePooled(
@@ -439,7 +446,7 @@ public static class QueueCodec
         return messages;
     }
 
-    /// <summary>Decodes a leased message whose bytes stay in the reply.</summary>
+    /// <summary>Decodes a leased message without copying. Its payload and headers point into the reply's memory.</summary>
     internal static LeasedMessage Borrow(Generated.Reply.Message.Reader wire) =>
         new(new LeaseToken(wire.Offset, wire.Lease), wire.Attempts, wire.Deadline, wire.Payload.Memory, wire.Headers.Memory, wire.Priority)
         {

@@ -43,19 +43,19 @@ public sealed record QueueCommand
     /// <summary>The idempotency key of a transaction or a lease; null for none.</summary>
     internal Idempotency? Idempotency { get; init; }
 
-    /// <summary>The options that UpdateQueue replaces.</summary>
+    /// <summary>For UpdateQueue, the options that the queue must currently have.</summary>
     internal QueueOptions Expected { get; private init; }
 
     /// <summary>The queue to which Redrive moves messages.</summary>
     internal QueueId Source { get; private init; }
 
-    /// <summary>The messages for Redrive.</summary>
+    /// <summary>The offsets of the messages that Redrive moves.</summary>
     internal IReadOnlyList<ulong> Offsets { get; private init; } = [];
 
     /// <summary>The first offset that Purge keeps.</summary>
     public ulong Below { get; private init; }
 
-    /// <summary>The message for Discard.</summary>
+    /// <summary>The offset of the message that Discard removes.</summary>
     public ulong Offset { get; private init; }
 
     /// <summary>The cluster level (the version of the replicated behaviour) for RaiseLevel.</summary>
@@ -87,7 +87,10 @@ public sealed record QueueCommand
         }
     }
 
-    /// <summary>The placement group that executes the command. Only enqueued messages can be passed on to another group.</summary>
+    /// <summary>
+    /// The placement group (shard) that executes the command. In a transaction across groups, only enqueues can be forwarded, so the first
+    /// operation of another kind decides.
+    /// </summary>
     internal GroupId Group =>
         Operations.Count == 0 ? Queue.Group
         : IsAcross ? Operations.FirstOrDefault(static one => one.Kind != OperationKind.Enqueue, Operations[0]).Queue.Group

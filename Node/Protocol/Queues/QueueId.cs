@@ -17,7 +17,7 @@ public readonly record struct QueueId(uint Value)
         init => _group = (uint)(Math.Clamp(value.Value, 1, uint.MaxValue) - 1);
     }
 
-    /// <summary>The number of no queue.</summary>
+    /// <summary>The id that stands for no queue.</summary>
     public static QueueId None => default;
 
     /// <summary>The number in decimal.</summary>

@@ -7,35 +7,43 @@ namespace Wetware.Protocol.Queues;
 public static class QueueLimits
 {
     /// <summary>
-    /// Bytes of a command, which is enough for the largest message and other operations. Larger commands are rejected as malformed.
+    /// The maximum size of a command, which is enough for the largest message and other operations. Larger commands are rejected as
+    /// malformed.
     /// </summary>
     public const int CommandBytesMax = 9 << 20;
 
     /// <summary>
-    /// Operations in a transaction, which is more than a crawled page needs. Larger transactions are rejected as malformed.
+    /// The maximum number of operations in a transaction, which is more than a crawled page needs. Larger transactions are rejected as
+    /// malformed.
     /// </summary>
     public const int OperationsMax = 8192;
 
     /// <summary>
-    /// Queues that exist at the same time. Create a queue for each purpose, not for each user or item. Creating another queue fails until
-    /// one is deleted.
+    /// The maximum number of queues that exist at the same time. Create a queue for each purpose, not for each user or item. Creating
+    /// another queue fails until one is deleted.
     /// </summary>
     public const int QueuesMax = 1024;
 
-    /// <summary>Queues that one account can have created, so that others can create some too. Then it cannot create another one.</summary>
+    /// <summary>
+    /// The maximum number of existing queues that one account has created, which leaves some for other accounts. At the limit, the account
+    /// cannot create another queue.
+    /// </summary>
     public const int AccountQueuesMax = QueuesMax / 4 * 3;
 
-    /// <summary>UTF-8 bytes of a queue's name, as of a file name. Longer names are rejected as malformed.</summary>
+    /// <summary>
+    /// The maximum length of a queue's name in UTF-8 bytes, the same as for a file name. Longer names are rejected as malformed.
+    /// </summary>
     public const int QueueNameBytesMax = 255;
 
     /// <summary>
-    /// Bytes of a message's payload and its headers. Larger messages are rejected. Store large data elsewhere and enqueue a reference.
+    /// The maximum size of a message's payload and its headers. Larger messages are rejected. Store large data elsewhere and enqueue a
+    /// reference.
     /// </summary>
     public const int PayloadBytesMax = 8 << 20;
 
     /// <summary>
-    /// Bytes of a message in an internal queue. It lets an outbox, which passes messages on to another shard, hold the largest message with
-    /// its key and options.
+    /// The maximum size of a message in an internal queue. It lets an outbox, which passes messages on to another shard, hold the largest
+    /// message with its key and options.
     /// </summary>
     internal const int StoredBytesMax = PayloadBytesMax + (2 * KeyBytesMax);
 
@@ -45,7 +53,9 @@ public static class QueueLimits
     /// </summary>
     public const int InlineBytesMax = 256 << 10;
 
-    /// <summary>Bytes of the value of a key, so that nodes can remember many changes for watchers. Larger values are rejected.</summary>
+    /// <summary>
+    /// The maximum size of a key's value, so that nodes can remember many changes for watchers. Larger values are rejected.
+    /// </summary>
     public const int ValueBytesMax = 256 << 10;
 
     /// <summary>
@@ -54,24 +64,26 @@ public static class QueueLimits
     /// </summary>
     internal const int SmallValueBytesMax = 512;
 
-    /// <summary>Bytes of a dedupe key, which is enough for the crawler's longest URL. Longer keys are rejected as malformed.</summary>
+    /// <summary>
+    /// The maximum size of a dedupe key, which is enough for the crawler's longest URL. Longer keys are rejected as malformed.
+    /// </summary>
     public const int KeyBytesMax = 8192;
 
     /// <summary>
-    /// Messages of all queues in any state, which take up to 64 bytes of memory each. When this is reached, enqueueing fails until messages
-    /// are removed.
+    /// The maximum number of messages in all queues, in any state. Each takes up to 64 bytes of memory. When this is reached, enqueueing
+    /// fails until messages are removed.
     /// </summary>
     public const int MessagesMax = 32 << 20;
 
     /// <summary>
-    /// Bytes of all payloads and large values, which are on disk. When this is reached, enqueueing and putting fail until some are removed.
-    /// Usually a disk is full before.
+    /// The maximum total size of all payloads and large values, which are on disk. When this is reached, enqueueing and putting fail until
+    /// some are removed. Usually the disk fills up first.
     /// </summary>
     public const long PayloadBytesTotalMax = 1L << 40;
 
     /// <summary>
-    /// Bytes of all keys and their small values, which a node reads at each start. When this is reached, puts are rejected until keys are
-    /// deleted.
+    /// The maximum total size of all keys and their small values, which a node reads at each start. When this is reached, puts are rejected
+    /// until keys are deleted.
     /// </summary>
     public const long KeyValueBytesTotalMax = 16L << 30;
 
@@ -83,7 +95,9 @@ public static class QueueLimits
     /// <summary>Bytes that each dedupe key counts against a quota, which is its size on disk.</summary>
     internal const int DedupeKeyBytes = 16;
 
-    /// <summary>Dedupe keys of a queue, which take 16 bytes of disk and 5 of memory each. At this limit, enqueueing fails.</summary>
+    /// <summary>
+    /// The maximum number of dedupe keys of a queue, which take 16 bytes of disk and 5 of memory each. At this limit, enqueueing fails.
+    /// </summary>
     public const int KeysMax = 1 << 30;
 
     /// <summary>The start of the names of queues and keys that only nodes use, in UTF-8.</summary>
@@ -97,27 +111,37 @@ public static class QueueLimits
     /// <summary>The start of the keys that remember requests with idempotency keys. The number of an account follows.</summary>
     internal static ReadOnlySpan<byte> IdempotencyKeys => "ww/http/"u8;
 
-    /// <summary>Bytes of a key that has a value, as in a path. Longer keys are rejected as malformed.</summary>
+    /// <summary>
+    /// The maximum length in bytes of a key in the key-value store, which is enough for a path. Longer keys are rejected as malformed.
+    /// </summary>
     public const int KeyNameBytesMax = 1024;
 
     /// <summary>
-    /// Keys with values, which a node reads at each start. When this is reached, new keys are rejected until others are deleted.
+    /// The maximum number of keys in the key-value store, all of which a node reads at each start. When this is reached, new keys are
+    /// rejected until others are deleted.
     /// </summary>
     public const int KeyValuesMax = 64 << 20;
 
-    /// <summary>Keys that one account can have created, so that others can create some too. Then it cannot create another one.</summary>
+    /// <summary>
+    /// The maximum number of existing keys that one account has created, which leaves some for other accounts. At the limit, the account
+    /// cannot create another key.
+    /// </summary>
     public const int AccountKeysMax = KeyValuesMax / 4 * 3;
 
     /// <summary>
-    /// Bytes of the keys that one account has created, with their small values, so that others have room. Then puts are refused.
+    /// The maximum total size of one account's keys and their small values, which leaves room for other accounts. At the limit, the
+    /// account's puts are refused.
     /// </summary>
     public const long AccountKeyBytesMax = KeyValueBytesTotalMax / 4 * 3;
 
-    /// <summary>Keys in an answer, so that a query takes little time. The answer says where the next query continues.</summary>
+    /// <summary>
+    /// The maximum number of keys in an answer, so that a query takes little time. The answer says where the next query continues.
+    /// </summary>
     public const int KeyAnswerCountMax = 32 << 10;
 
     /// <summary>
-    /// Bytes of the changes of keys that each node remembers, so that watchers can continue after a short break. Older ones are forgotten.
+    /// The maximum total size of the changes of keys that each node remembers, so that watchers can continue after a short break. Older
+    /// ones are forgotten.
     /// </summary>
     public const long ChangeBytesMax = 32L << 20;
 
@@ -125,37 +149,51 @@ public static class QueueLimits
     public const byte PriorityMax = 7;
 
     /// <summary>
-    /// Milliseconds after which a message or key can be deleted or a new message delivered: about a hundred years. Longer times are
-    /// rejected as malformed.
+    /// The maximum time to live of a message or key, and the maximum delay of a message, in milliseconds: about a hundred years. Longer
+    /// times are rejected as malformed.
     /// </summary>
     public const ulong TimeToLiveMillisecondsMax = 36_500UL * 24 * 60 * 60 * 1000;
 
-    /// <summary>Messages of a lease command, so that it takes little time. A command that asks for more gets this many.</summary>
+    /// <summary>
+    /// The maximum number of messages that one command leases, so that it takes little time. A command that asks for more gets this many.
+    /// </summary>
     public const int LeaseCountMax = 1024;
 
-    /// <summary>Payload bytes of a lease command, so that the reply stays small. The first message is leased whatever its size.</summary>
+    /// <summary>
+    /// The maximum payload bytes that one command leases, so that the reply stays small. The first message is leased whatever its size.
+    /// </summary>
     public const int LeaseBytesMax = 512 << 10;
 
     /// <summary>
-    /// Messages that one command purges or deletes with their queue, so that it takes a few milliseconds. Repeat the command for more.
+    /// The maximum number of messages that one command purges or deletes with their queue, so that it takes a few milliseconds. Repeat the
+    /// command for more.
     /// </summary>
     public const int PurgeCountMax = 32 << 10;
 
-    /// <summary>Dead letters that one command moves back, so that it takes little time. A command with more is malformed.</summary>
+    /// <summary>
+    /// The maximum number of dead letters that one command moves back to their source queue, so that it takes little time. A command with
+    /// more is malformed.
+    /// </summary>
     public const int RedriveCountMax = 1024;
 
-    /// <summary>UTF-8 bytes of the error that a dead letter keeps, which is in memory. The rest of a longer one is cut off.</summary>
+    /// <summary>
+    /// The maximum length of a dead letter's error text in UTF-8 bytes, because the text is kept in memory. Longer texts are truncated.
+    /// </summary>
     public const int ErrorBytesMax = 512;
 
-    /// <summary>Messages of a scan, so that it takes little time. The answer says where the next scan continues.</summary>
+    /// <summary>
+    /// The maximum number of messages that a scan returns, so that it takes little time. The answer says where the next scan continues.
+    /// </summary>
     public const int ScanCountMax = 4096;
 
-    /// <summary>Payload bytes of a scan, so that the answer stays small. The first message is returned whatever its size.</summary>
+    /// <summary>
+    /// The maximum payload bytes that a scan returns, so that the answer stays small. The first message is returned whatever its size.
+    /// </summary>
     public const int ScanBytesMax = 2 << 20;
 
     /// <summary>
-    /// Milliseconds of a lease, or of the pause of a lane (a rate-limited part of a queue): one day. Longer ones are rejected as malformed.
-    /// A lease can be extended.
+    /// The maximum duration in milliseconds of a lease, or of the pause of a lane (a rate-limited part of a queue): one day. Longer ones
+    /// are rejected as malformed. A lease can be extended.
     /// </summary>
     public const ulong DelayMillisecondsMax = 24UL * 60 * 60 * 1000;
 
@@ -165,65 +203,71 @@ public static class QueueLimits
     public const ulong TimeMillisecondsMax = 253_402_300_799_999;
 
     /// <summary>
-    /// Open command sessions, in which the cluster keeps replies in memory to recognize retries. Opening another session ends the one that
-    /// was idle longest.
+    /// The maximum number of open command sessions, in which the cluster keeps replies in memory to recognize retries. Opening another
+    /// session ends the one that was idle longest.
     /// </summary>
     public const int SessionsMax = 4096;
 
     /// <summary>
-    /// Open command sessions of one account. Opening another one ends the one of this account that was idle longest, so that an account
-    /// cannot end those of others.
+    /// The maximum number of open command sessions of one account. Opening another ends that account's longest-idle session, so that one
+    /// account cannot evict the sessions of other accounts.
     /// </summary>
     public const int AccountSessionsMax = SessionsMax / 4;
 
     /// <summary>
-    /// Stored replies per session, and so the number of commands that a client can have in flight. Further commands must wait.
+    /// The number of stored replies per session, and so the number of commands that a client can have in flight. Further commands must
+    /// wait.
     /// </summary>
     public const int SessionWindow = 16;
 
     /// <summary>
-    /// Bytes of stored replies in all sessions, which are in memory. Beyond this, the session that was idle longest ends.
+    /// The maximum total size of the replies that sessions keep in memory. Above it, the account with the most reply bytes loses its
+    /// longest-idle sessions.
     /// </summary>
     public const long SessionBytesTotalMax = 64L << 20;
 
     /// <summary>Milliseconds after which an idle session ends: ten minutes, which is much longer than a client retries.</summary>
     public const ulong SessionIdleMilliseconds = 10UL * 60 * 1000;
 
-    /// <summary>Bytes of a reply: the largest lease with its encoding. The other limits keep replies within this.</summary>
+    /// <summary>The maximum size of a reply: the largest lease with its encoding. The other limits keep replies within this.</summary>
     public const int ReplyBytesMax = 1 << 20;
 
     /// <summary>
-    /// The distance between the newest offset of a queue and its oldest message, so that the index takes at most 32 MiB. Then enqueueing
-    /// fails.
+    /// The maximum distance between the newest offset of a queue and its oldest message, so that the index takes at most 32 MiB. At the
+    /// limit, enqueueing fails.
     /// </summary>
     public const ulong OffsetSpanMax = 1UL << 32;
 
     /// <summary>
-    /// The most predecessors in a lock's queue of waiters that fit into one answer. A waiter of a semaphore with more permits lists the
-    /// whole queue.
+    /// The maximum number of predecessors in a lock's queue of waiters that fit into one answer. A waiter of a semaphore with more permits
+    /// lists the whole queue.
     /// </summary>
     internal const int TicketsAheadMax = 1024;
 
     /// <summary>
-    /// Lanes of a queue, which take about 500 bytes of memory each. Messages with keys for further lanes are not accepted.
+    /// The maximum number of lanes of a queue, which take about 500 bytes of memory each. Messages with keys for further lanes are not
+    /// accepted.
     /// </summary>
     internal const int LanesMax = 250_000;
 
     /// <summary>
-    /// Messages that a packed queue (one that stores its messages in blocks on disk) accepts in all, so that its counts fit 32 bits. Then
-    /// enqueueing fails.
+    /// The maximum number of messages that a packed queue (one that stores its messages in blocks on disk) accepts in its lifetime, so that
+    /// its counts fit 32 bits. At the limit, enqueueing fails.
     /// </summary>
     internal const int PackedCountMax = int.MaxValue;
 
-    /// <summary>Bytes of a message of a packed queue, so that it fits a block with others. Larger ones are malformed.</summary>
+    /// <summary>The maximum size of a message of a packed queue, so that it fits a block with others. Larger ones are malformed.</summary>
     internal const int PackedBytesMax = PayloadBytesMax / 2;
 
-    /// <summary>Counters of a lane, enough for the outcomes of a crawl. A rate-limit update with more is malformed.</summary>
+    /// <summary>The number of counters of a lane, enough for the outcomes of a crawl. A rate-limit update with more is malformed.</summary>
     internal const int LaneCounters = 8;
 
-    /// <summary>Bytes of a lane's label, enough for a scheme, a host and a port. The rest of its first key is not kept.</summary>
+    /// <summary>
+    /// The maximum length of a lane's label in bytes, enough for a scheme, a host and a port. The label is the lane's first dedupe key,
+    /// truncated to this length.
+    /// </summary>
     internal const int LaneLabelBytesMax = 272;
 
-    /// <summary>Lanes in an answer, which is more than people read. A query for more gets this many.</summary>
+    /// <summary>The maximum number of lanes in an answer, which is more than people read. A query for more gets this many.</summary>
     internal const int LaneAnswerCountMax = 1000;
 }

@@ -16,22 +16,29 @@ public readonly record struct QueueOperation
     /// <summary>The lease. Revive, Drop and ExpectOffset use its offset only.</summary>
     public LeaseToken Token { get; private init; }
 
-    /// <summary>The delay of an enqueue or nack, or the visibility of an extension.</summary>
+    /// <summary>The delay of an enqueue or nack, or the new duration of an extended lease.</summary>
     public ulong Milliseconds { get; private init; }
 
-    /// <summary>Whether the delay of a new message is a date in Unix milliseconds. It may have passed.</summary>
+    /// <summary>
+    /// Whether <c>Milliseconds</c> holds a new message's delivery date in Unix milliseconds, instead of a delay. The date may be in the
+    /// past.
+    /// </summary>
     public bool IsScheduled { get; init; }
 
     /// <summary>Whether a nack gives the attempt back, so that the lease does not count towards the limit.</summary>
     public bool GivesBack { get; private init; }
 
-    /// <summary>Why the attempt of a nack has failed. A dead letter keeps <see cref="QueueLimits.ErrorBytesMax"/> of it.</summary>
+    /// <summary>
+    /// For a nack, why the attempt failed. A dead letter keeps the first <see cref="QueueLimits.ErrorBytesMax"/> bytes of this text.
+    /// </summary>
     public string? Error { get; init; }
 
     /// <summary>The expected revision of a key.</summary>
     public ulong Revision { get; private init; }
 
-    /// <summary>The time after which a key is deleted, or a new message unless it is leased or dead then; 0 for never.</summary>
+    /// <summary>
+    /// The time after which a key or a new message is deleted; 0 for never. A message is not deleted while it is leased or dead.
+    /// </summary>
     public ulong TimeToLiveMilliseconds { get; init; }
 
     /// <summary>The priority of a new message, up to <see cref="QueueLimits.PriorityMax"/>. Higher ones are leased first.</summary>
@@ -69,7 +76,7 @@ public readonly record struct QueueOperation
     /// </summary>
     internal bool IsTied { get; init; }
 
-    /// <summary>Whether the client still adds the trace context to the headers of a new message. It is not encoded.</summary>
+    /// <summary>Whether the client has yet to add the trace context to a new message's headers. This flag is not sent.</summary>
     internal bool TakesTrace { get; init; }
 
     /// <summary>The new rate limit of a lane, which is a part of a queue such as one host of a crawl.</summary>
@@ -91,7 +98,7 @@ public readonly record struct QueueOperation
             Headers = buffer.Append(Headers.Span),
         };
 
-    /// <summary>Enqueues a message in a queue without keys.</summary>
+    /// <summary>Enqueues a message in a queue that does not use dedupe keys.</summary>
     public static QueueOperation Enqueue(QueueId queue, ReadOnlyMemory<byte> payload, ulong delayMilliseconds = 0) =>
         new()
         {
@@ -101,7 +108,7 @@ public readonly record struct QueueOperation
             Milliseconds = delayMilliseconds,
         };
 
-    /// <summary>Enqueues a message in a queue with keys, unless the queue has accepted the key before.</summary>
+    /// <summary>Enqueues a message with a dedupe key, unless the queue has accepted that key before.</summary>
     public static QueueOperation Enqueue(
         QueueId queue,
         ReadOnlyMemory<byte> key,
@@ -137,7 +144,7 @@ public readonly record struct QueueOperation
             GivesBack = givesBack,
         };
 
-    /// <summary>Extends a lease. The visibility starts now.</summary>
+    /// <summary>Extends a lease, so that it ends <c>visibilityMilliseconds</c> from now.</summary>
     public static QueueOperation Extend(QueueId queue, LeaseToken token, uint visibilityMilliseconds) =>
         new()
         {

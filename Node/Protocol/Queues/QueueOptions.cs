@@ -8,17 +8,17 @@ namespace Wetware.Protocol.Queues;
 /// <param name="AcceptedMax">The total number of messages that the queue accepts; 0 for no limit. Later messages are rejected.</param>
 /// <param name="AttemptsMax">The number of leases without an ack after which a message is dead; 0 for no limit.</param>
 /// <param name="MessagesMax">
-/// The number of messages in the queue at the same time; 0 for the cluster's own limit. At the limit, enqueueing fails, unless
+/// The maximum number of messages in the queue at the same time; 0 for the cluster's own limit. At the limit, enqueueing fails, unless
 /// <see cref="DropsOldest"/> is set.
 /// </param>
 public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMax = 0, uint AttemptsMax = 0, ulong MessagesMax = 0)
 {
     private readonly string? _deadLetters;
 
-    /// <summary>Messages without keys, and no limits for the queue.</summary>
+    /// <summary>The default options: no deduplication, and no limits of the queue's own.</summary>
     public static QueueOptions Default => default;
 
-    /// <summary>Bytes of payloads and headers in the queue at the same time; 0 for the cluster's own limit.</summary>
+    /// <summary>The maximum bytes of payloads and headers in the queue at the same time; 0 for the cluster's own limit.</summary>
     public ulong BytesMax { get; init; }
 
     /// <summary>

@@ -36,13 +36,13 @@ public sealed record QueueQuery
     /// <summary>Whether a scan for dead messages also returns the dead letters of other queues.</summary>
     internal bool IncludesLetters { get; init; }
 
-    /// <summary>The key for Get, or the start of the keys for List and Changes.</summary>
+    /// <summary>The key for Get, or the key prefix for List and Changes.</summary>
     public ReadOnlyMemory<byte> Key { get; private init; }
 
     /// <summary>For List, the key after which the listing starts.</summary>
     public ReadOnlyMemory<byte> After { get; private init; }
 
-    /// <summary>Whether List returns the keys that only nodes use, or the others.</summary>
+    /// <summary>Whether List returns the reserved keys, which only nodes use, instead of the clients' keys.</summary>
     public bool IsReserved { get; private init; }
 
     /// <summary>Whether a replica answers from its own state, without a quorum. The answer can be out of date.</summary>
@@ -97,7 +97,7 @@ public sealed record QueueQuery
     /// <param name="after">The last key of the previous answer; empty for the first.</param>
     /// <param name="bytesMax">The largest number of bytes; 0 for <see cref="QueueLimits.ScanBytesMax"/>. The first key is returned whatever
     /// its size.</param>
-    /// <param name="isReserved">Whether to return the keys that only nodes use, or the others.</param>
+    /// <param name="isReserved">Whether to return the reserved keys, which only nodes use, instead of the clients' keys.</param>
     public static QueueQuery List(
         ReadOnlyMemory<byte> prefix,
         ReadOnlyMemory<byte> after = default,

@@ -4,7 +4,7 @@ namespace Wetware.Protocol.Queues;
 /// The restores and recoveries of a queue, from cluster level 5 (the version of the replicated behaviour) on. Each can lose the newest
 /// messages, whose offsets are then given out again.
 /// </summary>
-/// <param name="Count">Their number. Store it beside an offset that you keep outside the cluster.</param>
+/// <param name="Count">The number of restores and recoveries. Store it beside an offset that you keep outside the cluster.</param>
 /// <param name="ReusedFrom">The first offset that the queue has given out after the last restore or recovery.</param>
 public readonly record struct QueueRecovery(uint Count, ulong ReusedFrom)
 {

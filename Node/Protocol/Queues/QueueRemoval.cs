@@ -8,7 +8,7 @@ public static class QueueRemoval
     /// <param name="queue">The queue.</param>
     /// <param name="below">The first offset that is kept.</param>
     /// <param name="cancellationToken">Stops the removal. Some messages may have been removed.</param>
-    /// <returns>Ok and the number of removed messages, or why there are none.</returns>
+    /// <returns>Ok or the reason for the failure, and the number of removed messages.</returns>
     public static Task<(QueueStatus Status, long Purged)> PurgeAsync(
         this IQueueCommands commands,
         QueueId queue,

@@ -15,7 +15,7 @@ public sealed record QueueReply
     /// <summary>The status.</summary>
     public QueueStatus Status { get; init; }
 
-    /// <summary>The index of the operation because of which a transaction failed.</summary>
+    /// <summary>The index of the operation that made a transaction fail.</summary>
     public int Failed { get; init; }
 
     /// <summary>The replicated clock after the command, in Unix milliseconds.</summary>

@@ -47,7 +47,7 @@ public readonly record struct QueueStats
     /// </summary>
     public ulong Oldest { get; init; }
 
-    /// <summary>Messages that wait for others of their groups.</summary>
+    /// <summary>Messages that wait for earlier messages of their message group.</summary>
     public ulong Waiting { get; init; }
 
     /// <summary>Messages that still need work: the ready, delayed, leased and waiting ones.</summary>

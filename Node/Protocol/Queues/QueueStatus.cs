@@ -27,7 +27,9 @@ public enum QueueStatus
     /// <summary>All queues together, or all keys together, have no room for the transaction.</summary>
     Full = 7,
 
-    /// <summary>The queue requires a key and the message has none, or the queue has no keys and the message has one.</summary>
+    /// <summary>
+    /// The queue requires a dedupe key and the message has none, or the message has a dedupe key and the queue uses none.
+    /// </summary>
     KeyMismatch = 8,
 
     /// <summary>The message is not dead or does not exist.</summary>
@@ -45,7 +47,7 @@ public enum QueueStatus
     /// <summary>The queue has more messages than one command can remove. Purge it first.</summary>
     QueueNotEmpty = 12,
 
-    /// <summary>A key has another revision than expected.</summary>
+    /// <summary>A key's revision differs from the expected revision.</summary>
     KeyChanged = 13,
 
     /// <summary>The changes from this revision on are no longer known. Read the keys again.</summary>
@@ -54,10 +56,10 @@ public enum QueueStatus
     /// <summary>The account has reached its limit on queues or keys, while others can still create some.</summary>
     AccountFull = 15,
 
-    /// <summary>The queue has as many messages as it can have at the same time.</summary>
+    /// <summary>The queue has reached its limit on the number of messages that it holds at one time.</summary>
     QueueMessagesFull = 16,
 
-    /// <summary>The queue has as many bytes of messages as it can have at the same time.</summary>
+    /// <summary>The queue has reached its limit on the bytes of messages that it holds at one time.</summary>
     QueueBytesFull = 17,
 
     /// <summary>The queue has accepted <see cref="QueueLimits.KeysMax"/> keys.</summary>
@@ -75,10 +77,10 @@ public enum QueueStatus
     /// <summary>The command needs a cluster level (a version of the replicated behaviour) that this release does not support.</summary>
     LevelUnsupported = 22,
 
-    /// <summary>The next message of the queue gets another offset than expected.</summary>
+    /// <summary>The queue's next offset differs from the expected offset.</summary>
     OffsetDiffers = 23,
 
-    /// <summary>The queue has accepted as many messages as it can in its life, and the transaction needs another one.</summary>
+    /// <summary>The queue has reached its lifetime limit on accepted messages, and the transaction requires it to accept another.</summary>
     QueueAcceptedFull = 24,
 
     /// <summary>The idempotency key of the command has been used.</summary>

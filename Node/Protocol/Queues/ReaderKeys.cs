@@ -6,7 +6,7 @@ namespace Wetware.Protocol.Queues;
 /// <summary>The keys with the positions of a queue's readers. They are in the placement group (shard) of the queue.</summary>
 internal static class ReaderKeys
 {
-    /// <summary>The start of the keys. The name of a group of readers follows.</summary>
+    /// <summary>The prefix of a queue's reader keys. Each key continues with the name of a reader group.</summary>
     public static string Prefix(string queue) => $"readers/{queue}/";
 
     /// <summary>Encodes a position with the queue's id, which distinguishes the queue from a deleted one with the same name.</summary>

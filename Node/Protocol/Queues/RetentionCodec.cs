@@ -1,9 +1,11 @@
 namespace Wetware.Protocol.Queues;
 
-/// <summary>Encodes the options that say what a queue keeps.</summary>
+/// <summary>
+/// Encodes a queue's retention settings: its limits on size and age, its dedupe window, dead-letter queue, lanes and packing.
+/// </summary>
 internal static class RetentionCodec
 {
-    /// <summary>Whether a queue has such options.</summary>
+    /// <summary>Whether any retention setting differs from its default, so that the settings must be encoded.</summary>
     public static bool IsNeeded(in QueueOptions options) =>
         options.BytesMax > 0
         || options.DropsOldest

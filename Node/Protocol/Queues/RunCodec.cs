@@ -5,8 +5,8 @@ using Wetware.Core;
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
-/// Joins consecutive operations of a transaction to runs of messages and ranges of acks, and expands their outcomes again. Callers see
-/// only single operations.
+/// Encodes consecutive enqueues of a transaction as one operation (a run), and consecutive acks as one range. It expands their outcomes
+/// again, so callers see only single operations.
 /// </summary>
 internal static class RunCodec
 {
@@ -60,7 +60,7 @@ internal static class RunCodec
     }
 
     /// <summary>Decodes outcomes into one result for each single operation.</summary>
-    /// <exception cref="DecodeException">There are more or fewer.</exception>
+    /// <exception cref="DecodeException">The outcomes do not match the number of results.</exception>
     public static void ReadOutcomes(StructListReader<Generated.Reply.Outcome.Reader> outcomes, Span<OperationResult> results)
     {
         const string Mismatch = "the reply does not have one outcome for each operation";
@@ -104,7 +104,7 @@ internal static class RunCodec
         return IsPlain(before) && IsPlain(next) && before.Priority == next.Priority && before.IsRequired == next.IsRequired;
     }
 
-    /// <summary>Whether an operation is a message that has at most headers and a priority.</summary>
+    /// <summary>Whether an operation is an enqueue with no options other than headers and a priority.</summary>
     private static bool IsPlain(in QueueOperation operation) =>
         operation.Kind == OperationKind.Enqueue
         && (operation.Milliseconds | operation.TimeToLiveMilliseconds | operation.Group) == 0

@@ -6,10 +6,10 @@ namespace Wetware.Protocol.Queues;
 /// </summary>
 internal enum TransferStep : byte
 {
-    /// <summary>Copies name and options. The new queue is out of service until <see cref="Open"/>.</summary>
+    /// <summary>Copies a queue's name and options. The new queue is out of service until <see cref="Open"/>.</summary>
     Head,
 
-    /// <summary>Copies the next messages of a queue that is in service.</summary>
+    /// <summary>Copies the next messages of a queue ahead of time, while the source still serves clients.</summary>
     Draft,
 
     /// <summary>Takes queues out of service in the source. The step's fields hold the numbers of these queues.</summary>
@@ -35,7 +35,7 @@ internal enum TransferStep : byte
 
     /// <summary>
     /// Deletes a copy that was not opened, or some of its messages. Later queues get higher numbers. From cluster level 2 (the version of
-    /// the replicated behaviour) on, later changes of keys get higher revisions than the step's start.
+    /// the replicated behaviour) on, later changes of keys get higher revisions than the step's <c>From</c> field.
     /// </summary>
     Discard,
 
