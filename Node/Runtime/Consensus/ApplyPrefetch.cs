@@ -14,14 +14,14 @@ namespace Wetware.Host.Consensus;
 internal sealed class ApplyPrefetch(GroupId id, IReplicatedState machine, ILogWriter log)
 {
     /// <summary>
-    /// The most ticks that a command waits for its prefetch. Then commands read on the Raft loop until the prefetch has ended, which
-    /// detects a disk that hangs.
+    /// The maximum number of ticks that a command waits for its prefetch. After that, and until the prefetch ends, commands read their data
+    /// directly on the Raft loop, where a hung disk is detected.
     /// </summary>
     public const int TicksMax = 20;
 
     /// <summary>
-    /// A replica that is more entries behind does not prefetch. Its reads then block the Raft loop, which slows down new appends
-    /// (backpressure).
+    /// A replica that lags behind the commit index by more than this many entries does not prefetch. Its reads then block the Raft loop,
+    /// which slows down new appends (backpressure).
     /// </summary>
     private const ulong LagMax = 1024;
 
@@ -32,7 +32,7 @@ internal sealed class ApplyPrefetch(GroupId id, IReplicatedState machine, ILogWr
 
     public void Tick() => _ticksLeft = Math.Max(0, _ticksLeft - 1);
 
-    /// <summary>Starts the reads for the next entry. Returns whether it must wait for them.</summary>
+    /// <summary>Starts to prefetch the data for the next entry. Returns true if applying the entry must wait for these reads.</summary>
     public bool TryHold(in Entry entry, LogIndex commit, bool isAwaited)
     {
         if (_fetches > 0 || commit - entry.Index > LagMax || entry.Type != EntryType.Normal || entry.Data.Length < EntryHeader.Bytes)

@@ -24,8 +24,8 @@ namespace Wetware.Host.Consensus;
 internal static class ConsensusStore
 {
     /// <summary>
-    /// The size of the largest entry in which a flipped bit is corrected if the group has other members. Larger entries are fetched from
-    /// them.
+    /// The size in bytes of the largest entry in which a flipped bit is corrected if the group has other members. Larger entries are
+    /// fetched from those members.
     /// </summary>
     /// <remarks>
     /// The checksum has 32 bits, and an entry of 16 KiB has 2^17. So about one in 30,000 cases of heavier damage is mistaken for a single
@@ -136,7 +136,8 @@ internal static class ConsensusStore
     }
 
     /// <summary>
-    /// Returns the damage among the causes of a failure; null if there is none. A log in the format of another release is not damaged.
+    /// Searches an exception and its inner exceptions for log damage; returns null if there is none. A log in the format of another release
+    /// does not count as damaged.
     /// </summary>
     public static LogFormatException? DamageIn(Exception? failure) =>
         failure switch

@@ -71,8 +71,8 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
             return false;
         }
 
-        // The fork is over if a leader's heartbeat commits all that this member had committed. A leader only does so for entries that match
-        // its own.
+        // The fork has ended if the leader's heartbeat covers every entry that this member had committed. A leader only sends a follower a
+        // commit index up to which their logs match.
         if (
             _refusal is not null
             && message.Type == MessageType.MsgHeartbeat

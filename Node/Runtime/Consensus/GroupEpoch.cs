@@ -22,7 +22,8 @@ internal static class GroupEpoch
     public static ulong Start(int epoch) => ((ulong)epoch << Shift) + 1;
 
     /// <summary>
-    /// Whether a replica must ignore a message from another epoch. Only a replica with an empty log accepts a later epoch.
+    /// Whether a replica must ignore a message from another epoch. A message from a later epoch is accepted only if the replica's log is
+    /// empty.
     /// </summary>
     public static bool Separates(Term sent, Term own, LogIndex last) =>
         sent != Term.Zero && (Of(sent) < Of(own) || (last != LogIndex.Zero && Of(sent) != Of(last)));

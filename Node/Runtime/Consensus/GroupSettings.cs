@@ -6,10 +6,11 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>The settings of a group.</summary>
-/// <param name="SnapshotEntries">Applied entries between two snapshots.</param>
+/// <param name="SnapshotEntries">The number of applied entries between two snapshots.</param>
 /// <param name="ReadRetryMilliseconds">How long to wait for a read index before it is requested again.</param>
 /// <param name="ReadsFrom">
-/// The number before the first read. Random for each run of the node, because answers to requests of an earlier run may still arrive.
+/// The initial value of the counter that numbers read-index requests. Random for each run of the node, because answers to requests of an
+/// earlier run may still arrive.
 /// </param>
 /// <param name="QuiesceTicks">
 /// The number of ticks without a request after which the group stops its heartbeats (quiesces); zero for never. For nodes with many groups.
@@ -36,19 +37,21 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
     /// <summary>Compacts the managed heap after a state has become smaller; null for no compaction.</summary>
     public Heap? Heap { get; init; }
 
-    /// <summary>Whether the memory of entries is overwritten before its reuse. Simulators set it to find late readers.</summary>
+    /// <summary>Whether the memory of entries is overwritten before its reuse. Simulators set it to detect use after free.</summary>
     public bool PoisonsBuffers { get; init; }
 
     /// <summary>The rules for replacing members.</summary>
     public MemberPolicy Members { get; init; } = MemberPolicy.Default;
 
     /// <summary>
-    /// Whether this is a placement group (any group except group 1), whose members the placement planner chooses. In group 1, its leader
-    /// does.
+    /// Whether this is a placement group (any group except group 1), whose members the placement planner chooses. The members of group 1
+    /// are chosen by its leader.
     /// </summary>
     public bool IsPlaced { get; init; }
 
-    /// <summary>The index up to which this node may have had entries, before the group moved away and the node deleted them.</summary>
+    /// <summary>
+    /// The highest index that this node may have stored before the group moved to other nodes and this node deleted its replica.
+    /// </summary>
     public LogIndex Vacated { get; init; }
 
     /// <summary>

@@ -34,13 +34,19 @@ internal sealed class Heartbeats(
     private long _heardAt;
     private long _fullUntil;
 
-    /// <summary>The alarms of all members. Followers tell the leader, and the leader tells all. Safe for concurrent use.</summary>
+    /// <summary>
+    /// The memory alarms of all members. Followers report theirs to the leader, which passes them on in its heartbeats. Safe for concurrent
+    /// use.
+    /// </summary>
     public MemoryAlarms Alarms => _heard | machine.Alarms;
 
-    /// <summary>The time of the group at the start of the Raft loop's clock; null while this member does not know it.</summary>
+    /// <summary>
+    /// The group's replicated time, in Unix milliseconds, at the moment when the Raft loop's clock was zero; null while this member does
+    /// not know it.
+    /// </summary>
     public ulong? TimeAtZero => clock.IsKnown ? clock.Peek(0) : null;
 
-    /// <summary>Ends the alarms that were not repeated.</summary>
+    /// <summary>Expires the memory alarms that other members have stopped reporting.</summary>
     public void Tick(long now)
     {
         reserve.IsFollowerFull = now < _fullUntil;
@@ -58,7 +64,7 @@ internal sealed class Heartbeats(
         return clock.Read(now, Math.Max(floor, machine.Clock));
     }
 
-    /// <summary>Adds the time and the last applied entry to a heartbeat, or the state of the disk to an answer.</summary>
+    /// <summary>Adds the time and the last applied entry to a heartbeat, or the state of the disk to a heartbeat response.</summary>
     public Message Fill(in Message message, LogIndex applied, Term term, long now) =>
         message.Type switch
         {
@@ -82,8 +88,8 @@ internal sealed class Heartbeats(
         };
 
     /// <summary>
-    /// Adds this member's time to its vote. The answer to a pre-vote gets it only if the member has the time from a leader, not just from
-    /// its system clock.
+    /// Adds this member's time to a vote response. A pre-vote response carries the time only if the member has learned it from a leader,
+    /// not just from its system clock.
     /// </summary>
     public Message FillVote(in Message message) =>
         message.Type == MessageType.MsgVoteResp || (message.Type == MessageType.MsgPreVoteResp && clock.IsKnown)
@@ -93,7 +99,7 @@ internal sealed class Heartbeats(
             }
             : message;
 
-    /// <summary>Handles a message that the Raft core has used.</summary>
+    /// <summary>Reads the piggybacked time, faults and alarms from a message that the Raft core has accepted.</summary>
     public void Hear(in Message message, long now)
     {
         _heardAt = now;

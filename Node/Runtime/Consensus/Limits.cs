@@ -3,7 +3,9 @@ namespace Wetware.Host.Consensus;
 /// <summary>The limits of the consensus, each with its unit and its reason.</summary>
 internal static class Limits
 {
-    /// <summary>Proposals of one node that wait for their outcome. Further ones are dropped, so that memory stays bounded.</summary>
+    /// <summary>
+    /// The maximum number of one node's proposals that wait for their outcome. Further ones are dropped, so that memory stays bounded.
+    /// </summary>
     public const int ProposalsPendingMax = 65_536;
 
     /// <summary>Once this many events are queued, the Raft loop starts its next turn (iteration) without waiting for more.</summary>
@@ -20,7 +22,7 @@ internal static class Limits
     /// </summary>
     public const int TurnGatherMicrosecondsPerBatch = 5;
 
-    /// <summary>How long a turn waits at most in microseconds: about the duration of a turn.</summary>
+    /// <summary>The maximum time in microseconds that a turn waits for more proposals: about the duration of a turn.</summary>
     public const int TurnGatherMicrosecondsMax = 40;
 
     /// <summary>
@@ -45,26 +47,29 @@ internal static class Limits
     /// </summary>
     public static readonly TimeSpan StarvationMin = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Bytes of one replicated command. Store large values outside the log.</summary>
+    /// <summary>The maximum size of one replicated command, in bytes. Store large values outside the log.</summary>
     public const int CommandBytesMax = 9 << 20;
 
     /// <summary>
-    /// Bytes of committed entries that one turn of the Raft loop applies: about ten milliseconds of work. After a restart, the others
-    /// follow in further turns, with ticks and messages in between.
+    /// The maximum bytes of committed entries that one turn of the Raft loop applies: about ten milliseconds of work. A longer backlog, as
+    /// after a restart, is applied in further turns, with ticks and messages in between.
     /// </summary>
     public const long TurnEffortBytes = 2L << 20;
 
     /// <summary>
-    /// Bytes of committed entries that the Raft core hands out at once to be applied. A turn fetches several such batches, so that it can
-    /// stop when its budget is used up.
+    /// The maximum bytes of committed entries that the Raft core hands out at once to be applied. A turn fetches several such batches, so
+    /// that it can stop when its budget is used up.
     /// </summary>
     public const ulong ApplyingBytesMax = 256 << 10;
 
-    /// <summary>The cost of applying an entry besides its payload, in bytes of payload.</summary>
+    /// <summary>
+    /// The fixed cost of applying an entry, expressed in bytes. It is charged to <c>TurnEffortBytes</c> in addition to the entry's payload.
+    /// </summary>
     public const int EntryEffortBytes = 1 << 10;
 
     /// <summary>
-    /// The cost of one item of <see cref="StateMachines.IReplicatedState.Work"/>, such as a purged message, in bytes of payload.
+    /// The cost of one item of <see cref="StateMachines.IReplicatedState.Work"/>, such as a purged message, expressed in bytes and charged
+    /// to <c>TurnEffortBytes</c>.
     /// </summary>
     public const int ItemEffortBytes = 256;
 
@@ -92,8 +97,8 @@ internal static class Limits
     public const long LogBytesBeforeSnapshot = 64L << 20;
 
     /// <summary>
-    /// Payloads that a snapshot only refers to count for at most this many bytes when the log is compared with the state. So the log stays
-    /// short enough to be replayed in a second or two.
+    /// A snapshot is due when the log is about as large as the state. In that comparison, payloads that snapshots refer to without copying
+    /// them count for at most this many bytes. So the log stays short enough to be replayed in a second or two.
     /// </summary>
     public const long LogBytesForSharedMax = 128L << 20;
 
@@ -109,8 +114,8 @@ internal static class Limits
     public const long StateBytesIdleMax = 32L << 20;
 
     /// <summary>
-    /// Bytes of the largest state for which the heap is compacted. All threads are paused in the meantime, for less time than an election
-    /// takes.
+    /// The heap is compacted only if the state has at most this many bytes. Compaction pauses all threads, and at this size the pause is
+    /// shorter than an election timeout.
     /// </summary>
     public const long TrimStateBytesMax = 128L << 20;
 
@@ -132,7 +137,7 @@ internal static class Limits
     /// </summary>
     public static readonly TimeSpan SnapshotRetryMost = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long a backup waits for a copy of the state: as long as writing the largest one takes on a slow disk.</summary>
+    /// <summary>How long a backup waits for a copy of the state: long enough to write the largest state to a slow disk.</summary>
     public static readonly TimeSpan BackupTakenWithin = TimeSpan.FromMinutes(10);
 
     /// <summary>The longest pause of writes for a backup: well below the time that a command may take.</summary>
@@ -141,33 +146,39 @@ internal static class Limits
     /// <summary>How long a node keeps the snapshot of a backup after the last read, so that an interrupted backup can continue.</summary>
     public static readonly TimeSpan BackupKept = TimeSpan.FromMinutes(10);
 
-    /// <summary>Copies of the state that clients read at the same time. Each takes a file descriptor. One more is refused.</summary>
+    /// <summary>
+    /// The maximum number of backup snapshots that clients can read at the same time. Each takes a file descriptor. Further requests are
+    /// refused.
+    /// </summary>
     public const int BackupsMax = 16;
 
     /// <summary>
-    /// Bytes of a backup in one answer. A few of them in flight use a connection fully, and none delays other calls for long.
+    /// The maximum number of backup bytes in one response. A few such responses in flight saturate a connection, and none delays other
+    /// calls for long.
     /// </summary>
     public const int BackupPieceBytesMax = 1 << 20;
 
-    /// <summary>Raft messages that are queued for one peer. Further ones are dropped, which Raft tolerates.</summary>
+    /// <summary>The maximum number of Raft messages that are queued for one peer. Further ones are dropped, which Raft tolerates.</summary>
     public const int PeerMessagesMax = 4_096;
 
     /// <summary>
-    /// Bytes of Raft messages that are queued for one peer, besides those of the current request. This is more than the largest message.
+    /// The maximum bytes of Raft messages that are queued for one peer, besides those of the current request. This is more than the largest
+    /// message.
     /// </summary>
     public const long PeerBytesMax = 16L << 20;
 
     /// <summary>
-    /// Bytes of entries that a follower has not acknowledged. They fit the queue of a peer beside the largest command, because dropped
-    /// ones would be sent again and again. Heartbeats wait behind them.
+    /// The maximum bytes of entries that are sent to a follower and not yet acknowledged. This amount plus the largest command must fit in
+    /// the peer's send queue; otherwise entries would be dropped and resent again and again. Heartbeats queue behind these entries.
     /// </summary>
     public const long InflightBytesMax = 4L << 20;
 
-    /// <summary>Raft messages in one request: the heartbeats of this many groups.</summary>
+    /// <summary>The maximum number of Raft messages in one request, which is enough for the heartbeats of this many groups.</summary>
     public const int RequestMessagesMax = 1_024;
 
     /// <summary>
-    /// Bytes of Raft messages in one request, unless a single one is larger. The limit keeps the delay for urgent messages short.
+    /// The maximum bytes of Raft messages in one request, unless a single one is larger. The limit keeps the delay for urgent messages
+    /// short.
     /// </summary>
     public const long RequestBytesMax = 1L << 20;
 
@@ -178,18 +189,18 @@ internal static class Limits
     public const int ForwardedCommandsMax = 48;
 
     /// <summary>
-    /// The most requests with forwarded commands that a follower has in flight. Below it, a command is sent at once. Otherwise, it shares
-    /// the next request.
+    /// The most requests with forwarded commands that a follower has in flight. Below the limit, a command is sent at once. At the limit,
+    /// commands wait and are batched into the next request.
     /// </summary>
     public const int ForwardsMax = 4;
 
     /// <summary>
-    /// Voters in a cluster that grows automatically. Further members remain learners. Every write waits for a majority, and seven voters
-    /// tolerate the loss of three.
+    /// The maximum number of voters to which a cluster grows automatically. Further members remain learners. Every write waits for a
+    /// majority, and seven voters tolerate the loss of three.
     /// </summary>
     public const int VotersMax = 7;
 
-    /// <summary>Nodes that wait at the same time to be admitted. Further ones ask again later.</summary>
+    /// <summary>The maximum number of nodes that wait at the same time to be admitted. Further ones ask again later.</summary>
     public const int JoinersMax = 28;
 
     /// <summary>
@@ -198,8 +209,8 @@ internal static class Limits
     public const int RetiredMax = 64;
 
     /// <summary>
-    /// Addresses of former voters that are remembered: those of a few hosts. The leader tries to connect to each of them every three
-    /// seconds, as long as no known node is there. Beyond it, the oldest are forgotten.
+    /// The maximum number of remembered addresses of former voters, enough for a few hosts. Beyond it, the oldest are forgotten. The leader
+    /// dials each address every three seconds, unless a known node is listening there.
     /// </summary>
     public const int PlacesMax = 16;
 

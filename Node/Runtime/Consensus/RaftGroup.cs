@@ -29,7 +29,7 @@ namespace Wetware.Host.Consensus;
 /// </remarks>
 internal sealed class RaftGroup
 {
-    /// <summary>A time on the Raft loop's clock that has always passed.</summary>
+    /// <summary>The value of <c>_pausedUntil</c> when the group is not paused: a time that is always in the past.</summary>
     private const long NotPaused = 0;
 
     private readonly RawNode _node;
@@ -64,7 +64,7 @@ internal sealed class RaftGroup
     private int _appendsInFlight;
     private int _idleTicks;
 
-    // Until this time on the Raft loop's clock, commands wait for a backup.
+    // New commands are held back for a backup until this time on the Raft loop's clock.
     private long _pausedUntil = NotPaused;
     private Phase _phase;
 
@@ -290,8 +290,8 @@ internal sealed class RaftGroup
 
     /// <summary>Proposes the arrived commands, and does the work that the core asks for.</summary>
     /// <param name="effort">
-    /// The remaining effort for this turn. This method subtracts its own. If none is left, the rest waits for the next turn, so that ticks
-    /// and messages are handled while a long log is replayed.
+    /// The remaining work budget of this turn, in bytes. This method subtracts what it uses. If the budget runs out, further entries wait
+    /// for the next turn, so that ticks and messages are handled while a long log is replayed.
     /// </param>
     /// <param name="now">The time on the Raft loop's clock.</param>
     /// <param name="holdsApply">Whether committed entries wait for the next call.</param>
@@ -339,7 +339,8 @@ internal sealed class RaftGroup
             _memory.FreeBelow(cached < _applied ? cached : _applied);
         }
 
-        // No effort is left while a long log is replayed. A snapshot taken then would be outdated before it is stored.
+        // Take no snapshot if the turn's work budget is used up, as it is while a long log is replayed. Such a snapshot would be outdated
+        // before it is stored.
         if (_phase == Phase.Applying && !holdsApply && effort > 0)
         {
             _snapshots.MaybeStore(_applied, _appliedTerm);
@@ -563,8 +564,8 @@ internal sealed class RaftGroup
             RecordDigest();
             count++;
 
-            // Only a command that did more work than its size shows, such as a purge, ends the batch early. For the others, the size of the
-            // batch is limit enough.
+            // Stop early only after a command that did more work than its size suggests, such as a purge. For ordinary commands, the
+            // batch's size limit already bounds the work.
             var items = _machine.Work - before;
             effort += Limits.EntryEffortBytes + entry.Data.Length + (items * Limits.ItemEffortBytes);
             if (items > 0 && effort >= effortMax)

@@ -19,8 +19,8 @@ namespace Wetware.Host.Consensus;
 internal sealed class RaftGroups
 {
     /// <summary>
-    /// Ticks that a sleeping (quiescent: idle and without heartbeats) group still gets, in which it frees its log and memory. Afterwards,
-    /// the Raft loop skips it until it wakes.
+    /// The number of ticks that a group still gets after it has gone to sleep (become quiescent: idle and without heartbeats). It uses them
+    /// to free its log and memory. Afterwards, the Raft loop skips the group until it wakes.
     /// </summary>
     private const int SleepTicksMax = 450;
 
@@ -66,7 +66,9 @@ internal sealed class RaftGroups
     /// <summary>Handles the events, ticks if necessary, and does the work that the cores ask for.</summary>
     /// <param name="log">Where the groups' jobs go.</param>
     /// <param name="queues">Where their messages go.</param>
-    /// <param name="arrived">The events in the order of their arrival. It removes those that it handles, also if one throws.</param>
+    /// <param name="arrived">
+    /// The events in the order of their arrival. Handled events are removed from the list, even if one throws.
+    /// </param>
     /// <param name="isTick">Whether a tick is due in this turn.</param>
     /// <param name="now">The time in milliseconds, on the clock of the deadlines.</param>
     /// <returns>Whether the turn ended before all work was done, so that another one must follow at once.</returns>
@@ -108,7 +110,7 @@ internal sealed class RaftGroups
         var counts = starved >= Limits.StarvationMin / 2;
         for (var i = 0; (counts || _isStarved) && i < All.Length; i++)
         {
-            // Sleeping groups are touched too, because their leadership must also move away from a starved node.
+            // Sleeping groups are scheduled too, because their leadership must also move away from a starved node.
             All[i].Starvation = counts ? starved : TimeSpan.Zero;
             Touch(_groups[All[i].Id]);
         }
@@ -194,7 +196,7 @@ internal sealed class RaftGroups
 
     private void Tick(long now, DiskFault trouble)
     {
-        // Sleeping leaders must give up their groups too if the disk fails.
+        // After a disk fault, schedule the sleeping groups too, so that this node also transfers their leadership.
         for (var i = 0; trouble != DiskFault.None && i < All.Length; i++)
         {
             Touch(_groups[All[i].Id]);

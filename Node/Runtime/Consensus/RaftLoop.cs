@@ -20,7 +20,7 @@ namespace Wetware.Host.Consensus;
 /// </summary>
 internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 {
-    // The pause between two checks of the mailbox, so that the checks do not slow down posting threads.
+    // The number of spin-wait iterations between two checks for new events, so that the checks do not slow down the threads that post them.
     private const int Spins = 20;
 
     private readonly EventLoop<RaftEvent> _loop;
@@ -57,10 +57,10 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The clock of the node.</summary>
     public TimeProvider Time => Jobs.Time;
 
-    /// <summary>Completes when the Raft loop has ended. Fails if it ended by itself.</summary>
+    /// <summary>Completes when the Raft loop has ended. Faults if an exception ended it.</summary>
     public Task Ended => _loop.Ended;
 
-    /// <summary>Why the Raft loop ended by itself; null if it did not.</summary>
+    /// <summary>The exception that ended the Raft loop; null if the loop is running or was stopped normally.</summary>
     public Exception? Failure => Ended.Exception?.InnerException;
 
     /// <inheritdoc cref="EventLoop{T}.IsStopping"/>
@@ -70,7 +70,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     public long Now => _loop.Now;
 
     /// <summary>
-    /// The time at the start of the Raft loop's clock: the replicated time of group 1 if it is known, or else the system time.
+    /// The Unix time in milliseconds at which the Raft loop's clock was zero: the replicated time of group 1 if it is known, or else the
+    /// system time.
     /// </summary>
     public ulong TimeAtZero => _groups.All is [{ TimeAtZero: { } zero }, ..] ? zero : _clock.Zero;
 
@@ -80,7 +81,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>Why commands cannot be written to the disk of this node now. Safe for concurrent use.</summary>
     public DiskFault DiskFault => _outputs.LogWriter.Trouble;
 
-    /// <summary>The room on the disk. Safe for concurrent use.</summary>
+    /// <summary>The free bytes on the log's disk. Safe for concurrent use.</summary>
     public long FreeBytes => _outputs.LogWriter.FreeBytes;
 
     /// <summary>The status of group 1, and of the others in which this node votes. Safe for concurrent use.</summary>
@@ -90,7 +91,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The groups. Only the Raft loop can add or remove one after the start.</summary>
     public RaftGroups Groups => _groups;
 
-    /// <summary>The reason for callers once the Raft loop takes no more events.</summary>
+    /// <summary>The error message that callers get after the Raft loop has ended.</summary>
     public string WhyEnded => Failure is { } failure ? $"consensus has stopped on this node: {failure.Message}" : "the node is stopping";
 
     int ILoopBody<RaftEvent>.TickSpan => _pace.Span(Now, _groups.All.AsSpan());
@@ -108,7 +109,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     /// <summary>Posts an event to the Raft loop, and runs that loop if it is idle.</summary>
     /// <param name="happened">The event.</param>
-    /// <param name="turnsMax">The number of turns that this thread can run.</param>
+    /// <param name="turnsMax">The maximum number of turns that the calling thread may run.</param>
     /// <returns>False if the Raft loop has ended.</returns>
     public bool Post(in RaftEvent happened, int turnsMax = Turns.Max) => _loop.Post(happened, turnsMax);
 

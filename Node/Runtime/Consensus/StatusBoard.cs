@@ -8,7 +8,7 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus;
 
 /// <summary>Publishes the status of a group from the Raft loop to all threads.</summary>
-// A cancelled source without a timer has no resources to release.
+// The class need not be disposable: its CancellationTokenSource has no timer, and so no resources to release.
 #pragma warning disable CA1001
 internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState machine, ILogger logger)
 #pragma warning restore CA1001
@@ -24,7 +24,8 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
     // The leader's applied index at its first heartbeat in a term; null before that. A follower is ready once it has applied that index.
     private (Term Term, LogIndex Applied)? _goal;
 
-    // Every command changes the progress, so a status object with it is created only on request. Guarded by the lock.
+    // Every command changes the indexes and the digest. They are stored here, and a status object is allocated only when a caller asks for
+    // one. Guarded by the lock.
     private readonly Lock _gate = new();
     private (LogIndex Commit, LogIndex Applied, ulong Digest) _progress = (node.HardState.Commit, LogIndex.Zero, machine.Digest);
     private GroupStatus? _status;
@@ -123,7 +124,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
         }
     }
 
-    /// <summary>Called when the group has ended on this node. It may have a leader elsewhere.</summary>
+    /// <summary>Called when the group has ended on this node. The group may still run on other nodes.</summary>
     public void End()
     {
         Set(Topology with { Leader = NodeId.None, IsLeader = false, IsReady = false }, _progress);

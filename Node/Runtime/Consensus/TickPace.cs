@@ -10,7 +10,7 @@ namespace Wetware.Host.Consensus;
 /// <param name="tick">The interval of ticks.</param>
 internal sealed class TickPace(TimeSpan tick)
 {
-    /// <summary>Milliseconds with only heartbeats after which the node is idle.</summary>
+    /// <summary>The node counts as idle after this many milliseconds without any events other than heartbeats.</summary>
     private const long IdleMilliseconds = 5_000;
 
     /// <summary>The longest pause between wake-ups, and so the longest delay of the first tick after an event.</summary>
@@ -27,7 +27,7 @@ internal sealed class TickPace(TimeSpan tick)
         }
     }
 
-    /// <summary>Returns the number of ticks for one wake-up.</summary>
+    /// <summary>Returns how many ticks the Raft loop may process in its next wake-up.</summary>
     public int Span(long now, ReadOnlySpan<RaftGroup> groups)
     {
         var span = now < _idleFrom ? 1 : Math.Max(1, (int)(PauseMillisecondsMax / tick.TotalMilliseconds));

@@ -1,6 +1,8 @@
 namespace Wetware.Host.Consensus.Alarms;
 
-/// <summary>Why a node cannot write commands to its disk. Members tell their leader, so the values must stay the same.</summary>
+/// <summary>
+/// Why a node cannot write commands to its disk. Members send these values to their leader, so the numbers must not change.
+/// </summary>
 internal enum DiskFault : byte
 {
     None = 0,

@@ -21,7 +21,7 @@ internal sealed class DiskMonitor(ILogger logger)
     /// <inheritdoc cref="IDiskState.Space"/>
     public LogSpace Space => _space;
 
-    /// <summary>Describes the trouble of a node; empty if there is none.</summary>
+    /// <summary>Describes a disk fault for messages; returns an empty string for <c>None</c>.</summary>
     public static string Describe(DiskFault trouble) =>
         trouble switch
         {

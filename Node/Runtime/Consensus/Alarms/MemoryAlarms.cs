@@ -8,9 +8,9 @@ internal enum MemoryAlarms : byte
 {
     None = 0,
 
-    /// <summary>The node has no memory for more keys and messages of clients.</summary>
+    /// <summary>The node has no memory left for clients to add keys or messages.</summary>
     Data = 0x40,
 
-    /// <summary>The node has no memory for more replies to leases, which command sessions keep for retries.</summary>
+    /// <summary>The node has no memory left for the replies to lease commands, which it keeps in order to answer retries.</summary>
     Replies = 0x80,
 }

@@ -3,6 +3,6 @@ namespace Wetware.Host.Consensus.Alarms;
 /// <summary>The memory of a state machine, in bytes.</summary>
 /// <param name="Needed">Its keys and the index of its messages.</param>
 /// <param name="Packed">The queues that hold the known and waiting URLs of crawls (their frontiers).</param>
-/// <param name="Held">All that it holds, with caches and free blocks.</param>
+/// <param name="Held">Its total memory, including caches and free blocks.</param>
 /// <param name="Replies">The replies that it keeps to answer the retries of clients.</param>
 internal readonly record struct MemoryUse(long Needed, long Packed, long Held, long Replies);

@@ -8,9 +8,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Consensus.Alarms;
 
 /// <summary>
-/// Tracks the memory of a node's state machines, and raises an alarm before it runs out. A committed command cannot be refused, so it would
-/// exhaust all members at once. Therefore, all nodes refuse to propose commands that add data to a group in which any member has an alarm.
-/// Safe for concurrent use.
+/// Tracks the memory of a node's state machines, and raises an alarm before it runs out. A committed command cannot be refused, so one that
+/// adds too much data would exhaust the memory of all members at once. Therefore, all nodes refuse to propose commands that add data to a
+/// group in which any member has an alarm. Safe for concurrent use.
 /// </summary>
 internal sealed class StateMemory(MemoryBudget budget)
 {
@@ -22,8 +22,8 @@ internal sealed class StateMemory(MemoryBudget budget)
     private const long CrawlReserveBytes = 128 << 20;
 
     /// <summary>
-    /// Clients are refused when crawls have used this many eighths of their memory limit, so that clients are stopped before the crawls
-    /// are.
+    /// While crawls have data, clients are refused once the index and the crawl frontiers together exceed this many eighths of their limit.
+    /// So clients are stopped before the crawls are.
     /// </summary>
     private const int ClientsEighthsMax = 7;
 
@@ -79,8 +79,8 @@ internal sealed class StateMemory(MemoryBudget budget)
     public bool LacksRoomBeside(MemoryUse use) => use.Packed > _crawlBytesMax / 4;
 
     /// <summary>Refuses a client's command if there is an alarm.</summary>
-    /// <param name="alarms">The alarms of all members that concern it.</param>
-    /// <exception cref="WetwareException">There is one.</exception>
+    /// <param name="alarms">The alarms, of any member, for the kinds of memory that the command needs.</param>
+    /// <exception cref="WetwareException">An alarm is set.</exception>
     public void RequireNone(MemoryAlarms alarms)
     {
         if (alarms != MemoryAlarms.None)
@@ -102,7 +102,7 @@ internal sealed class StateMemory(MemoryBudget budget)
         }
     }
 
-    /// <summary>Logs a shortage once a minute, until it is cancelled.</summary>
+    /// <summary>Logs a memory shortage once a minute while it lasts. Runs until the token is cancelled.</summary>
     public async Task WatchAsync(TimeProvider time, ILogger logger, CancellationToken stop)
     {
         while (true)

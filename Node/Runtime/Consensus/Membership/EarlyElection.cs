@@ -10,7 +10,8 @@ namespace Wetware.Host.Consensus.Membership;
 internal sealed class EarlyElection(GroupId group, RawNode node)
 {
     /// <summary>
-    /// The ticks between the campaigns of two voters. One would not do, because the ticks of two nodes are out of phase by up to one.
+    /// The ticks between the campaigns of two voters. A single tick would be too short, because the timers of two nodes can be up to one
+    /// tick out of phase.
     /// </summary>
     private const int TicksPerRank = 2;
 
@@ -45,7 +46,7 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
             return;
         }
 
-        // Each group has another first candidate, so that the leaders stay spread.
+        // Rotate the order of the candidates by the group id, so that the new leaders of different groups are spread over the nodes.
         var voters = node.ConfState.Voters.Remove(member).Sort();
         var rank = voters.IndexOf(node.Id) is >= 0 and var index ? (int)(((ulong)index + group.Value) % (ulong)voters.Length) : 0;
         _leader = member;
@@ -76,7 +77,8 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
 
         if (node.SoftState.Leader == _leader)
         {
-            // The last messages of the crashed leader can arrive after the report, over another connection, and make it the leader again.
+            // The last messages of the crashed leader can arrive after the report, over another connection, and make this member treat it
+            // as the leader again.
             node.ForgetLeader();
         }
 

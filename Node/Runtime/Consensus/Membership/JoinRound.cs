@@ -6,7 +6,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// <summary>The result of asking every known node once whether this one can become a member.</summary>
 /// <param name="IsHeard">Whether a node answered.</param>
 /// <param name="IsWorthWaiting">Whether a node that did not answer may do so later.</param>
-/// <param name="Why">Why no node answered, or why the node that answered does not admit this one; null if it does.</param>
+/// <param name="Why">Why no node answered, or why the node that answered does not admit this node; null if this node is admitted.</param>
 internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, string? Why)
 {
     /// <summary>The result before any node was asked.</summary>
@@ -24,12 +24,12 @@ internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, str
     /// <summary>Whether the last answer has said that an operator removed this node.</summary>
     public bool IsRemoved { get; init; }
 
-    /// <summary>Adds an answer.</summary>
+    /// <summary>Returns this result, updated with the answer of one more node.</summary>
     /// <param name="why">Why this node is not admitted; null if it is.</param>
     /// <param name="isRemoved">Whether that is because an operator removed it.</param>
     public JoinRound Heard(string? why, bool isRemoved) => this with { IsHeard = true, Why = why, IsRemoved = isRemoved };
 
-    /// <summary>Adds a node that could not be asked.</summary>
+    /// <summary>Returns this result, updated with the failure to reach one more node.</summary>
     public JoinRound Failed(WetwareException failure) =>
         this with
         {

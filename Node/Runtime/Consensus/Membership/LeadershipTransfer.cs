@@ -8,25 +8,28 @@ namespace Wetware.Host.Consensus.Membership;
 /// <summary>Transfers the leadership of a group from this node to the healthiest other voter. Owned by the Raft loop.</summary>
 internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members members)
 {
-    /// <summary>The delay after a failed transfer. It ends with the term, so that a member that leads again can leave at once.</summary>
+    /// <summary>
+    /// The backoff after a failed transfer. It applies only within its term, so a member that is elected again can transfer its leadership
+    /// at once.
+    /// </summary>
     private (Term Term, int Ticks) _backoff;
 
     /// <summary>Transfers the leadership if the leader is stopping, or its disk is full or hangs.</summary>
     public void Tick()
     {
         _backoff.Ticks = _backoff.Term == node.HardState.Term ? Math.Max(0, _backoff.Ticks - 1) : 0;
-        // If a majority of the disks is full, another leader would not help, and changes of leader would disturb the removal of data.
+        // If most voters have full disks, another leader would not help, and leader changes would interrupt the commands that free space.
         var isFutile = log.Trouble == DiskFault.Full && members.Hindrance is not null;
         if (log.Trouble != DiskFault.None && !isFutile && node.SoftState.Role == Role.Leader)
         {
-            // A leader with a full disk hands over only to a voter whose disk works, because it can at least still remove data. A leader
-            // whose disk hangs hands over to any voter.
+            // A leader with a full disk hands over only to a voter whose disk works, because the leader itself can still commit commands
+            // that remove data. A leader whose disk hangs hands over to any voter.
             _ = TryLeave(log.Trouble == DiskFault.Full ? VoterHealth.Starved : VoterHealth.Unfit);
         }
         else if (members.Departure != Departure.None && node.SoftState.Role == Role.Leader && !node.IsChangingMembers)
         {
-            // A stopping leader cannot give away its own vote, so it hands over first. It waits for a change of members to end, because a
-            // voter does not campaign before it has applied that.
+            // A stopping leader cannot demote itself to a learner, so it transfers the leadership first. It waits until any membership
+            // change has ended, because a voter with an unapplied membership change does not campaign.
             _ = TryLeave(VoterHealth.Starved);
         }
     }

@@ -12,7 +12,7 @@ internal enum MemberChangeReason
     /// <summary>A host returned with another data folder.</summary>
     NewDisk,
 
-    /// <summary>A learner is in a zone with too few voters.</summary>
+    /// <summary>A learner is promoted because its zone has too few voters.</summary>
     Zones,
 
     /// <summary>A member is stopping gracefully, so its vote moves to another member.</summary>

@@ -13,8 +13,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// The members that configuration changes have named. Replicated together with the state machine. Changed only by the Raft loop, in log
-/// order. Reading is safe for concurrent use.
+/// The identities and addresses of a group's members, as recorded by its configuration changes. Replicated together with the state machine.
+/// Changed only by the Raft loop, in log order. Reading is safe for concurrent use.
 /// </summary>
 internal sealed class MemberDirectory
 {

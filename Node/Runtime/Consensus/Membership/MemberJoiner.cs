@@ -39,7 +39,8 @@ internal sealed class MemberJoiner(
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// The longest pause after an answer with a reason why this node is not admitted, because an operator must act first.
+    /// The longest pause before this node asks again after it was refused. Asking sooner would not help, because an operator must act
+    /// first.
     /// </summary>
     private static readonly TimeSpan s_refusedPauseMax = TimeSpan.FromSeconds(15);
 
@@ -53,13 +54,18 @@ internal sealed class MemberJoiner(
     private const string Unfounded =
         "the nodes that answer have no leader. If there is no cluster yet, start all with --expected-nodes, or one without --join";
 
-    /// <summary>How long a member is without a leader before it asks others: longer than elections take.</summary>
+    /// <summary>
+    /// How long a member must be without a leader before it asks other nodes whether it is still a member. This is longer than an election
+    /// takes.
+    /// </summary>
     private static readonly TimeSpan s_leaderless = TimeSpan.FromSeconds(5);
 
     /// <summary>The interval at which the same reason is logged again.</summary>
     private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
 
-    /// <summary>The shortest timeout of an attempt. The pause before it may have ended late, when no time was left.</summary>
+    /// <summary>
+    /// The minimum timeout of an attempt. It applies if the pause before the attempt has overrun and used up the remaining time.
+    /// </summary>
     private static readonly TimeSpan s_patienceMin = TimeSpan.FromMilliseconds(10);
 
     /// <summary>The peers that answered at addresses without a peer id, so that each is logged once.</summary>
@@ -79,8 +85,8 @@ internal sealed class MemberJoiner(
     public static string RemovalNote(PeerId peer) => $"an operator removed this node; 'ww member add {peer}' lets it back in";
 
     /// <summary>
-    /// The health condition of a removed node. Its advice is not to recover: the cluster still works, so a recovery would create a second
-    /// one.
+    /// The health condition of a removed node. It advises against a recovery: the cluster still works, so a recovery would create a second
+    /// cluster.
     /// </summary>
     public static HealthCondition Removal(MemberInfo member) =>
         new(ConditionKind.NotJoined, new(GroupInfo.First), Outside + RemovalNote(member.Peer))
@@ -90,10 +96,11 @@ internal sealed class MemberJoiner(
         };
 
     /// <summary>
-    /// Asks until a node answers. If there is no answer, it tries again with a longer timeout. If connections are refused, it gives up.
+    /// Sends join requests until a node answers. If there is no answer, it tries again with a longer timeout. If connections are refused,
+    /// it gives up.
     /// </summary>
     /// <param name="addresses">The addresses to ask.</param>
-    /// <param name="find">Where a member is.</param>
+    /// <param name="find">Returns the addresses of a member.</param>
     /// <param name="isExpected">
     /// Returns whether members have found this node by themselves. Then it needs none of the addresses. The argument says whether the node
     /// gives up otherwise.
@@ -150,14 +157,14 @@ internal sealed class MemberJoiner(
 
             Log.JoinUnanswered(logger, round.Why!, (int)left.TotalSeconds);
             await Task.Delay(wait, time, cancellationToken).ConfigureAwait(false);
-            // With a constant timeout of five seconds, an answer that takes ten would never arrive.
+            // Double the timeout for the next attempt, so that a node that is merely slow is eventually heard.
             patience *= 2;
         }
     }
 
-    /// <summary>Asks whenever the node is not a member, or may no longer be one.</summary>
+    /// <summary>Sends join requests whenever this node is not a member, or may no longer be one.</summary>
     /// <param name="addresses">Returns the addresses to ask.</param>
-    /// <param name="find">Where a member is.</param>
+    /// <param name="find">Returns the addresses of a member.</param>
     /// <param name="ended">Completes when consensus has ended on this node. Then there is nothing to join for.</param>
     /// <param name="cancellationToken">Ends the work.</param>
     public async Task RunAsync(
@@ -273,7 +280,7 @@ internal sealed class MemberJoiner(
         }
     }
 
-    /// <summary>Asks once. A node that does not lead returns the leader, which is then asked too.</summary>
+    /// <summary>Runs one round of join requests. A follower answers with its leader, which is then asked too.</summary>
     private async Task<JoinRound> AskAsync(
         IEnumerable<Multiaddr> addresses,
         Func<NodeId, IReadOnlyList<Multiaddr>> find,
@@ -290,7 +297,8 @@ internal sealed class MemberJoiner(
                 var (leader, note, isRemoved, named) = await AskAtAsync(patient, address, cancellationToken).ConfigureAwait(false);
                 if (leader == NodeId.None)
                 {
-                    // The node can be reached, and may know more when it is asked again. Another one may know why there is no leader.
+                    // The node answered, but knows no leader. Record that it is reachable, and try the next address: another node may know
+                    // why there is no leader.
                     round = (note is not null && !round.IsRemoved) || !round.IsHeard ? round.Heard(note, isRemoved) : round;
                     round = round with { IsUnled = round.Why is null };
                     continue;

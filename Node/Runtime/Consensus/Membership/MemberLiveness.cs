@@ -8,7 +8,7 @@ namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
 /// Tracks how long each member has been silent, in ticks, and which members are stopping or have lost acknowledged entries. Used on the
-/// leader. A new leader starts from zero. Owned by the Raft loop.
+/// leader. A new leader starts every count at zero. Owned by the Raft loop.
 /// </summary>
 internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger)
 {
@@ -28,7 +28,7 @@ internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger
     /// <summary>Whether any member has announced its stop.</summary>
     public bool HasDepartures => _own != Departure.None || _departures.Count > 0;
 
-    /// <summary>What a member has last said about its stop.</summary>
+    /// <summary>Returns whether and how a member is stopping, according to its latest report.</summary>
     public Departure DepartureOf(NodeId member) => member == node.Id ? _own : _departures.GetValueOrDefault(member);
 
     /// <summary>

@@ -71,7 +71,9 @@ internal sealed class Members
     /// <inheritdoc cref="MembershipPlanner.PlansVoteFor"/>
     public bool PlansVoteFor(NodeId member) => !IsPlaced && _plan.PlansVoteFor(member);
 
-    /// <summary>Handles a request to become a member. Only the leader uses it, and proposes it at the next tick.</summary>
+    /// <summary>
+    /// Handles a request to become a member. Followers ignore the request; the leader proposes the new member at the next tick.
+    /// </summary>
     public void Admit(MemberInfo member)
     {
         if (_node.SoftState.Role == Role.Leader && _asking.Count < Limits.JoinersMax && !_directory.IsRetired(member.Node))

@@ -50,8 +50,8 @@ internal sealed class MembershipPlanner(
     }
 
     /// <summary>
-    /// Whether a learner has nearly all of the leader's entries and is running. It must have acknowledged one, however short the log is.
-    /// Otherwise, a young cluster could lose its quorum to a node that has nothing.
+    /// Whether a learner has nearly all of the leader's entries and is running. It must have acknowledged at least one entry, however short
+    /// the log is. Otherwise, a new cluster could promote a node that has received nothing, and lose its quorum.
     /// </summary>
     public bool IsCaughtUp(NodeId learner) =>
         node.TryProgress(learner, out var progress)
@@ -152,8 +152,8 @@ internal sealed class MembershipPlanner(
     }
 
     /// <summary>
-    /// Makes learners voters. An even number of voters tolerates no more losses than one voter less. So from three on, voters are added in
-    /// pairs, and a remaining learner is the first replacement. Two nodes are two voters: acknowledged data is on both disks.
+    /// Promotes learners to voters. Four voters tolerate no more failures than three, so beyond three, voters are added in pairs, and a
+    /// leftover learner stands by as a replacement. In a cluster of two nodes both vote, so that acknowledged data is on both disks.
     /// </summary>
     private PlannedChange? Grow()
     {
@@ -163,8 +163,8 @@ internal sealed class MembershipPlanner(
             return null;
         }
 
-        // A learner whose host still has a vote under its old member number gets that vote later. If it got a new one, the dead member
-        // would remain as an additional voter.
+        // Skip a learner whose host is still a voter under its old member number: the learner replaces that voter later. Promoting it here
+        // would leave the dead member as an additional voter.
         var chosen = Fit()
             .Where(learner => !SucceedsVoter(learner))
             .OrderBy(learner => node.ConfState.Voters.Count(voter => ZoneOf(voter) == policy.ZoneOf(learner)))
@@ -180,7 +180,8 @@ internal sealed class MembershipPlanner(
     }
 
     /// <summary>
-    /// The voters that the next step of growth adds. While a voter is down or stopping, learners are reserved to replace it.
+    /// Returns the number of voters that the next step of growth adds. While a voter is down or stopping, learners are reserved to replace
+    /// it.
     /// </summary>
     private int CountVacancies()
     {
@@ -244,7 +245,9 @@ internal sealed class MembershipPlanner(
         return null;
     }
 
-    /// <summary>Moves a vote off a full disk. The former voter stays as a learner, and catches up when it has room.</summary>
+    /// <summary>
+    /// Replaces a voter whose disk is full by a learner. The former voter stays as a learner, and catches up when it has room.
+    /// </summary>
     private PlannedChange? Evacuate()
     {
         foreach (var voter in node.ConfState.Voters)
@@ -326,8 +329,8 @@ internal sealed class MembershipPlanner(
     }
 
     /// <summary>
-    /// Finds the member that a new node was before it lost its data folder. A member that is still active is not an old one, but another
-    /// process.
+    /// Finds the member that a new node was before it lost its data folder. A member that still answers does not qualify, because it must
+    /// be a different process.
     /// </summary>
     private MemberInfo? FormerSelf(MemberInfo member)
     {
@@ -348,8 +351,8 @@ internal sealed class MembershipPlanner(
     }
 
     /// <summary>
-    /// Whether two members are the same peer, or have exactly the same addresses, where two processes cannot listen. Some common addresses
-    /// prove nothing, because many hosts have the same addresses in virtual networks.
+    /// Whether two members are on the same host: they have the same peer id, or exactly the same addresses. A partial overlap of addresses
+    /// proves nothing, because many hosts have the same addresses in virtual networks.
     /// </summary>
     public static bool IsSameMachine(MemberInfo one, MemberInfo other) =>
         one.Node != other.Node && (one.Peer == other.Peer || Endpoints.AreSame(one.Addresses, other.Addresses));

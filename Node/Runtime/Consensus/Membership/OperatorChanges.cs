@@ -33,7 +33,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             MemberOrderKind.Drain => Drain(order.Node),
             _ => Verdict.Refused("the leader does not know this order"),
         };
-        // A refusal is final, so it must not come from a leader that has not heard from the others yet.
+        // A refusal is final. So a new leader that does not yet know which members are running tells the caller to wait instead.
         return verdict.Kind == VerdictKind.Refused && !plan.KnowsWhoIsUp
             ? Verdict.Waits("the leader has changed, and does not know yet which members are running")
             : verdict;
@@ -88,7 +88,8 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
     {
         if (!node.ConfState.Voters.Contains(voter))
         {
-            // A member that is still running returns as a learner, maybe before the order is repeated.
+            // The request is done once the member is not a voter. It may be a learner: a replaced member that is still running rejoins as
+            // one, possibly before the request is repeated.
             return Verdict.Done;
         }
 
@@ -171,8 +172,9 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
     }
 
     /// <summary>
-    /// Marks a member as drained, and then moves its vote to a learner. Without a suitable learner, an even number of voters shrinks by
-    /// one, which tolerates as many failures. With an odd number, the member keeps its vote, and the order counts as done.
+    /// Marks a member as drained, and then moves its vote to a learner. If no learner is suitable and the number of voters is even, the
+    /// member is just demoted: three voters tolerate as many failures as four. With an odd number, the member keeps its vote, and the order
+    /// counts as done.
     /// </summary>
     private Verdict Drain(NodeId member)
     {

@@ -35,15 +35,17 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     /// <summary>Whether a majority can still store commands that remove data, using the reserve that a full disk keeps for them.</summary>
     public bool CanDrain => node.ConfState.Voters.Count(HasReserve) > node.ConfState.Voters.Length / 2;
 
-    /// <summary>Whether so many voters have used up their disk reserve that no majority can store even acks.</summary>
+    /// <summary>
+    /// Whether so many voters have used up their disk reserve that no majority can store even the commands that acknowledge queue messages.
+    /// </summary>
     public bool IsSpent =>
         node.ConfState.Voters.Count(voter => HasReserve(voter) && !_spent.Contains(voter)) <= node.ConfState.Voters.Length / 2;
 
-    /// <summary>Records whether a member has used up the part of its disk reserve that is for acks.</summary>
+    /// <summary>Records whether a member has used up the part of its disk reserve that is kept for acknowledging queue messages.</summary>
     public void HearSpent(NodeId member, bool isSpent) =>
         _ = isSpent && node.ConfState.Contains(member) ? _spent.Add(member) : _spent.Remove(member);
 
-    /// <summary>Handles what a member says about its disk.</summary>
+    /// <summary>Records the disk state that a member reports.</summary>
     public void Hear(NodeId member, DiskFault trouble)
     {
         _ = node.ConfState.Contains(member) ? _reported.Add(member) : _reported.Remove(member);
@@ -57,7 +59,7 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
         }
     }
 
-    /// <summary>Handles what a member says about its thread pool.</summary>
+    /// <summary>Records whether a member reports that its thread pool is starved.</summary>
     public void HearStarved(NodeId member, bool isStarved) =>
         _ = isStarved && node.ConfState.Contains(member) ? _starved.Add(member) : _starved.Remove(member);
 

@@ -41,7 +41,7 @@ internal sealed class ReachabilityProbe(
 
     private bool _isTold;
 
-    /// <summary>Asks until the node stops.</summary>
+    /// <summary>Probes this node's reachability periodically, until the node stops.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (true)
@@ -127,7 +127,7 @@ internal sealed class ReachabilityProbe(
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
-            // The member is away, or of an earlier version.
+            // The member cannot be reached, or runs an earlier release that lacks this call.
             stop.ThrowIfCancellationRequested();
             return new Reachability.Uncertain();
         }

@@ -15,7 +15,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// <param name="last">The last entry in the folder when the node started.</param>
 /// <param name="pool">The connections to other nodes.</param>
 /// <param name="lastAlone">How long ago a process last recorded in the folder that it was the only voter.</param>
-/// <param name="recordAlone">Records that now.</param>
+/// <param name="recordAlone">Records in the folder that this node is the only voter at this moment.</param>
 /// <param name="logger">The log.</param>
 internal sealed class SingleVoterGuard(
     RaftGroup group,
@@ -44,12 +44,17 @@ internal sealed class SingleVoterGuard(
     /// <summary>Called on the Raft loop when the member may lead.</summary>
     public Action? Allowed { get; init; }
 
-    /// <summary>Whether a leader could know an address of this node. Otherwise, the node does not wait for one.</summary>
+    /// <summary>
+    /// Whether a leader could know an address of this node. If false, the node does not wait to be contacted by a leader.
+    /// </summary>
     public bool IsReachable { get; init; } = true;
 
     private bool IsAlone => group.Status.Voters is [var only] && only == group.Status.Node;
 
-    /// <summary>Decides whether the group may lead alone, and then records from time to time that it does.</summary>
+    /// <summary>
+    /// Decides whether this node may lead the group as its only voter. Afterwards, periodically records in the folder that it is the only
+    /// voter.
+    /// </summary>
     /// <param name="loop">The Raft loop of the group.</param>
     /// <param name="known">The addresses of other nodes.</param>
     /// <param name="isFresh">Whether this node has just founded the group or joined it. Then its folder cannot be a copy.</param>

@@ -11,8 +11,8 @@ namespace Wetware.Host.Consensus.Membership;
 /// </summary>
 internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, QuorumMonitor quorum)
 {
-    // The current configuration, and the applied index when it was first seen. A learner is promoted only when it has that index, and so
-    // the entry that added it. Then its node knows that it must keep the replica.
+    // The current configuration, and the applied index when it was first seen. A learner is promoted only when its log reaches that index,
+    // and so contains the entry that added the learner. That entry tells the learner's node that it must keep the replica.
     private (ConfState? Members, LogIndex Applied) _seen;
 
     /// <summary>

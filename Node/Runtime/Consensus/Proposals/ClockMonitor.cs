@@ -19,10 +19,10 @@ internal sealed class ClockMonitor(TimeProvider system, ILogger logger)
     private long _zero = system.GetUtcNow().ToUnixTimeMilliseconds();
     private long _told;
 
-    /// <summary>The time of the system's clock at the start of the Raft loop's clock, in Unix milliseconds.</summary>
+    /// <summary>The system time, in Unix milliseconds, at the moment when the Raft loop's clock was zero.</summary>
     public ulong Zero => (ulong)Math.Max(0, _zero);
 
-    /// <summary>Compares both clocks.</summary>
+    /// <summary>Compares the system clock with the Raft loop's monotonic clock, and logs a jump.</summary>
     /// <param name="now">The milliseconds since this object was created, on a clock that cannot be set.</param>
     public void Look(long now)
     {

@@ -8,7 +8,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// no leader since its start gets the time from its voters. Invariant: once it is known, it never goes back between two heartbeats. Owned
 /// by the Raft loop.
 /// </summary>
-/// <param name="zero">The time of the system's clock at the start of the Raft loop's clock.</param>
+/// <param name="zero">The system time at the moment when the Raft loop's clock was zero.</param>
 internal sealed class CommandClock(ulong zero)
 {
     /// <summary>
@@ -22,12 +22,12 @@ internal sealed class CommandClock(ulong zero)
     private ulong _last;
 
     /// <summary>
-    /// Whether this is the time of the group. Otherwise, it comes from a system's clock, which may be wrong, and must be compared with the
-    /// clocks of the voters before it stamps a command.
+    /// Whether this clock is synchronized with the group. If false, its time comes from a system's clock, which may be wrong, and must be
+    /// compared with the clocks of the voters before it stamps a command.
     /// </summary>
     public bool IsKnown { get; private set; }
 
-    /// <summary>Returns the time at a moment of the Raft loop's clock, and changes nothing.</summary>
+    /// <summary>Converts a reading of the Raft loop's clock to this clock's time, without adjusting this clock.</summary>
     public ulong Peek(long at) => (ulong)Math.Max(0, _zero + at);
 
     /// <summary>Returns the current time, which is never before the latest command.</summary>
@@ -42,7 +42,7 @@ internal sealed class CommandClock(ulong zero)
         return time;
     }
 
-    /// <summary>Handles the leader's time.</summary>
+    /// <summary>Synchronizes this clock with the time in a heartbeat of the leader.</summary>
     public void Hear(ulong time, long now)
     {
         var heard = (long)time - now;
@@ -55,7 +55,7 @@ internal sealed class CommandClock(ulong zero)
     /// <summary>Called when this member leads. From then on, its time is the time of the group.</summary>
     public void Lead() => IsKnown = true;
 
-    /// <summary>Handles the time of a voter that knows the time of the group.</summary>
+    /// <summary>Adopts the time of a voter that is synchronized with the group, unless this clock is synchronized already.</summary>
     public void Adopt(ulong time, long now)
     {
         if (!IsKnown)
@@ -67,8 +67,8 @@ internal sealed class CommandClock(ulong zero)
     }
 
     /// <summary>
-    /// Handles the time of any voter. If no voter knows the time of the group, the earliest clock applies: one that is ahead would remove
-    /// data, and one that is behind only keeps it longer.
+    /// Sets an unsynchronized clock back to a voter's time, if that is earlier. The earliest clock is the safest: a clock that is ahead
+    /// would expire data too soon, whereas one that is behind only keeps data longer.
     /// </summary>
     public void Limit(ulong time, long now)
     {

@@ -24,7 +24,7 @@ internal sealed class Completions(Guard guard)
     private Padded _begun;
     private Padded _ended;
 
-    /// <summary>The number of batches that wait for the pool. Their waiters may propose again soon.</summary>
+    /// <summary>The number of batches that are queued on the thread pool. Their callers may propose again soon.</summary>
     public int Queued => Volatile.Read(ref _queued);
 
     /// <summary>Counts another proposal. Returns false if there are too many. Safe for concurrent use.</summary>
@@ -110,7 +110,7 @@ internal sealed class Completions(Guard guard)
         private readonly Proposal[] _proposals = new Proposal[BatchMax];
         private int _count;
 
-        /// <summary>The owner of the batch while it waits for the pool.</summary>
+        /// <summary>The owner of the batch while it is queued on the thread pool.</summary>
         public Completions? Of { get; set; }
 
         public Guard Guard { get; set; } = Guard.Unowned;

@@ -58,7 +58,9 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
     /// </summary>
     /// <param name="time">The replicated time with which the proposal will be stamped.</param>
     /// <param name="now">The time on the Raft loop's clock.</param>
-    /// <param name="isUrgent">Whether other commands are about to follow, so that it cannot wait for a replay or for reports.</param>
+    /// <param name="isUrgent">
+    /// Whether other commands are about to follow, so that the date cannot wait for the log's replay or for the followers' clock reports.
+    /// </param>
     public Proposal? Next(ulong time, long now, bool isUrgent)
     {
         ForgetOutdated();
@@ -103,8 +105,8 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
     }
 
     /// <summary>
-    /// Corrects the expected system time at the start of the Raft loop's clock, but only as far as a majority of the voters agrees. Returns
-    /// null if no majority has reported.
+    /// Moves <c>expected</c> (the system time when the Raft loop's clock was zero) as far as a majority of the voters agrees. For example,
+    /// with reports of 10, 12 and 90, an expected 5 becomes 12. Returns null if no majority has reported.
     /// </summary>
     private long? Agreed(long expected)
     {

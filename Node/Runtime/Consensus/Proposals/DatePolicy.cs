@@ -3,7 +3,9 @@ namespace Wetware.Host.Consensus.Proposals;
 /// <summary>What a <see cref="DateKeeper"/> needs of its node.</summary>
 /// <param name="SystemZero">Returns what the system's clock, as it is set now, showed at the start of the Raft loop's clock.</param>
 /// <param name="Level">
-/// Returns the cluster level (format version) of the data folder. A state that is being replayed has at most this one.
+/// Returns the cluster level (format version) of the data folder. A state that is being replayed cannot have a higher level.
 /// </param>
-/// <param name="Grace">For how long after a gap in the clock, such as downtime, that gap causes no data to expire.</param>
+/// <param name="Grace">
+/// The grace period after a gap in the clock, such as downtime. During this period, the gap does not make data expire.
+/// </param>
 internal sealed record DatePolicy(Func<ulong> SystemZero, Func<int> Level, TimeSpan Grace);

@@ -9,14 +9,16 @@ namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
 /// Decides which commands are still accepted when disks are full. The unused rest of the log's current segment is a reserve for commands
-/// that remove data. Without them, the disks would stay full. Owned by the Raft loop.
+/// that remove data. Without such commands, the disks would stay full. Owned by the Raft loop.
 /// </summary>
 internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskState log, Members members)
 {
-    /// <summary>Bytes that stay free for votes and terms.</summary>
+    /// <summary>The bytes of the reserve that no command may use, so that Raft can still store its votes and terms.</summary>
     private const long VoteBytes = 256 << 10;
 
-    /// <summary>The last bytes of the reserve, which acks may not use, so that a queue can still be purged.</summary>
+    /// <summary>
+    /// The last bytes of the reserve, which acknowledgements of queue messages may not use, so that a queue can still be purged.
+    /// </summary>
     private const long ClearBytes = 2 << 20;
 
     /// <summary>

@@ -30,7 +30,7 @@ internal readonly record struct EntryHeader(ulong Process, ulong Number)
     /// <summary>The command of an entry that has a header.</summary>
     public static Queue.CommittedCommand CommandOf(in Raft.Entry entry) => new(entry.Index, TimeOf(entry.Data.Span), entry.Data[Bytes..]);
 
-    /// <summary>Writes the time into a payload, which is complete then.</summary>
+    /// <summary>Writes the leader's time into an entry's payload, which completes the header.</summary>
     public static void Stamp(Span<byte> payload, ulong time) => BinaryPrimitives.WriteUInt64LittleEndian(payload[16..], time);
 
     /// <summary>Writes the process and the number into a payload. <see cref="Stamp"/> adds the time.</summary>

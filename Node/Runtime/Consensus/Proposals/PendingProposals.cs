@@ -4,8 +4,8 @@ using Wetware.Protocol;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// The proposals of this node that are in its log but have not been applied, by index. Owned by the Raft loop. This node appended them, so
-/// the committed entry at their index decides: either it is the proposal, or the proposal is lost. Invariant: indexes ascend.
+/// The proposals of this node that are in its log but have not been applied, by index. Owned by the Raft loop. The entry that is committed
+/// at a proposal's index decides its outcome: either that entry is the proposal, or the proposal is lost. Invariant: indexes ascend.
 /// </summary>
 internal sealed class PendingProposals
 {

@@ -54,7 +54,7 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
             return;
         }
 
-        // An idle group sends no heartbeats, so it may have lost its leader unnoticed. Waking it finds that out.
+        // An idle group sends no heartbeats, so it may have lost its leader unnoticed. Wake the group, so that it detects a missing leader.
         node.Wake();
         var batch = node.SoftState.Role == Role.Leader ? Fill(time) : default;
         var isTaken = !batch.IsEmpty && node.Propose(batch) == StepResult.Ok;

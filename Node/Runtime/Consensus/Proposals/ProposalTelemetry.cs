@@ -16,7 +16,7 @@ internal readonly struct ProposalTelemetry : IDisposable
         _started = Stopwatch.GetTimestamp();
     }
 
-    /// <summary>Whether there is a listener.</summary>
+    /// <summary>Whether anything listens for the spans or the duration metric of proposals.</summary>
     public static bool IsWanted => WetwareTelemetry.Activities.HasListeners() || Metrics.ProposalDuration.Enabled;
 
     /// <summary>Starts the measurement. The span is then the caller's current activity.</summary>

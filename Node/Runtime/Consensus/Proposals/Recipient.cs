@@ -3,7 +3,7 @@ using Wetware.Protocol;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>How the caller of a command or a query gets its reply.</summary>
-/// <param name="Reply">Receives the bytes; null for an array of their own. Borrowed until the call ends.</param>
+/// <param name="Reply">Receives the bytes; null to allocate a new array for them. Borrowed until the call ends.</param>
 /// <param name="Resumption">Where the caller continues.</param>
 internal readonly record struct Recipient(PooledBuffer? Reply, Resumption Resumption)
 {

@@ -6,9 +6,9 @@ internal enum Resumption
     /// <summary>On the thread pool, one after another with other waiters. For many callers that do not block.</summary>
     Batched,
 
-    /// <summary>On the thread pool, by itself. For the application's code, which may block.</summary>
+    /// <summary>On the thread pool, as a separate work item. For the application's code, which may block.</summary>
     Alone,
 
-    /// <summary>On the thread that has the result, so without the thread pool. For code that only sends it over a connection.</summary>
+    /// <summary>Inline, on the thread that produces the result. For code that only sends the result over a connection.</summary>
     Inline,
 }

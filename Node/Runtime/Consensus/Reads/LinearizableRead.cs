@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Consensus.Reads;
 
-/// <summary>A pending read with a task.</summary>
+/// <summary>A pending read whose caller awaits a task.</summary>
 internal sealed class LinearizableRead : PendingRead
 {
     private readonly TaskCompletionSource<LogIndex> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);

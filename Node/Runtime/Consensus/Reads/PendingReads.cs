@@ -9,7 +9,8 @@ namespace Wetware.Host.Consensus.Reads;
 /// <param name="node">The Raft core that is asked.</param>
 /// <param name="retryMilliseconds">The time after which to ask again, because an answer may never arrive.</param>
 /// <param name="from">
-/// The number before the first read. No number of an earlier run of this node may be reused, because its answers may still arrive.
+/// The initial value of the counter that numbers the requests. No number of an earlier run of this node may be reused, because its answers
+/// may still arrive.
 /// </param>
 internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong from)
 {
@@ -22,7 +23,7 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
         Send(read, now);
     }
 
-    /// <summary>Handles the leader's answers. Each gives a read index to the read whose last request has its number.</summary>
+    /// <summary>Assigns the read indexes that the leader has returned to the pending reads, matching them by request number.</summary>
     public void Confirm(ReadOnlySpan<ReadState> states)
     {
         foreach (var state in states)

@@ -6,7 +6,10 @@ namespace Wetware.Host.Consensus.Reads;
 /// </summary>
 internal sealed class StateWaiters
 {
-    /// <summary>Ticks for which a request counts after its end, because its caller usually comes back: five seconds by default.</summary>
+    /// <summary>
+    /// The number of ticks for which a finished request still counts as waiting, because its caller usually sends another one: five seconds
+    /// by default.
+    /// </summary>
     private const int LingerTicks = 100;
 
     private int _count;
@@ -15,7 +18,7 @@ internal sealed class StateWaiters
     /// <summary>Whether requests are counted at all. Until this is set, <see cref="IsEmpty"/> assumes that some are waiting.</summary>
     public bool IsCounted { get; set; }
 
-    /// <summary>Whether no request waits, or has waited a moment ago.</summary>
+    /// <summary>Whether no request is waiting now, and none has waited within the last <c>LingerTicks</c>.</summary>
     public bool IsEmpty => IsCounted && Volatile.Read(ref _count) == 0 && Volatile.Read(ref _linger) <= 0;
 
     public void Enter() => Interlocked.Increment(ref _count);

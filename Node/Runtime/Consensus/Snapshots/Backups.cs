@@ -6,7 +6,7 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Consensus.Snapshots;
 
-/// <summary>Provides copies of groups' states while the groups continue. Safe for concurrent use.</summary>
+/// <summary>Provides snapshots (copies) of Raft groups for backups, while the groups keep running. Safe for concurrent use.</summary>
 /// <param name="loop">The Raft loop of the groups.</param>
 /// <param name="snapshots">Where the copies are.</param>
 /// <param name="timeout">How long a leader is awaited.</param>
@@ -42,7 +42,7 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
         Invariant.Check(Interlocked.Decrement(ref CountOf(id)) >= 0);
     }
 
-    /// <summary>Opens a copy if there are not too many. Each takes a file descriptor.</summary>
+    /// <summary>Opens a copy, unless the limit of open copies is reached. Each copy takes a file descriptor.</summary>
     private async Task<SnapshotReader> CountAsync(GroupId id, Func<Task<SnapshotReader>> open)
     {
         SnapshotReader? reader = null;

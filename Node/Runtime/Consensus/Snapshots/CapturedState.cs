@@ -11,13 +11,13 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// <param name="Capture">The state of the state machine.</param>
 internal sealed record CapturedState(SnapshotMetadata Metadata, ReadOnlyMemory<byte> Members, IStateCapture Capture)
 {
-    /// <summary>The index of the snapshot before it.</summary>
+    /// <summary>The index of the previous snapshot.</summary>
     public required LogIndex Previous { get; init; }
 
-    /// <summary>The size of the state.</summary>
+    /// <summary>The size of the state in bytes.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>The part of the state that the snapshot writes to its own file.</summary>
+    /// <summary>The bytes of the state that the snapshot writes to its own file, excluding payload files that it only refers to.</summary>
     public required long OwnBytes { get; init; }
 
     /// <summary>Writes the members and then the state. Can be called on any thread.</summary>

@@ -4,7 +4,7 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>Determines which old log entries a leader keeps for members that are catching up.</summary>
-/// <param name="node">The consensus of this member.</param>
+/// <param name="node">The Raft core of this member.</param>
 internal sealed class CatchUpRetention(RawNode node)
 {
     /// <summary>

@@ -21,7 +21,7 @@ internal sealed class GroupCut(RaftGroup group)
     private Step _step;
     private (LogIndex Index, Term Term) _end;
 
-    // The state until it is stored. Null if the latest snapshot has it.
+    // The captured state, until it is stored. Null if the latest snapshot already contains the same state.
     private CapturedState? _captured;
 
     private readonly TaskCompletionSource<bool> _stored = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -68,7 +68,10 @@ internal sealed class GroupCut(RaftGroup group)
         return true;
     }
 
-    /// <summary>Ends the pause. Must be called at the moment of a linearizable read that began after all groups had paused.</summary>
+    /// <summary>
+    /// Captures the state and ends the pause. Returns false if the state is not part of the cut. Must be called at the moment of a
+    /// linearizable read that began after all groups had paused.
+    /// </summary>
     public bool TryCapture()
     {
         var (index, term) = group.Applied;

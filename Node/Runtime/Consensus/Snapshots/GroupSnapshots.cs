@@ -28,17 +28,17 @@ internal sealed class GroupSnapshots(
     private const int PauseTicks = 10;
 
     /// <summary>
-    /// The ticks after which a failed snapshot is tried again although none is due, so that its condition ends once the disk is repaired.
-    /// The time doubles with each failure, from ten seconds to five minutes at the default tick.
+    /// The number of ticks after which a failed snapshot is retried even if no snapshot is due, so that the health condition for the
+    /// failure ends once the disk is repaired. The time doubles with each failure, from ten seconds to five minutes at the default tick.
     /// </summary>
     private const int RetryTicksMin = 200;
     private const int RetryTicksMax = 6_000;
 
-    /// <summary>Bytes that a snapshot must free on a full disk to be worth its writing.</summary>
+    /// <summary>The minimum number of bytes that a snapshot must free to be worth writing on a full disk.</summary>
     private const long FreedBytesMin = 1 << 20;
 
     /// <summary>
-    /// A snapshot of a shorter log than this, in bytes, counts as early: it need not be smaller than the log. See
+    /// A snapshot counts as early if the log has fewer bytes than this. An early snapshot need not be smaller than the log. See
     /// <see cref="IReplicatedState.CaptureEarly"/>.
     /// </summary>
     private const long EarlyLogBytesMax = 8 << 20;
@@ -141,13 +141,13 @@ internal sealed class GroupSnapshots(
         && machine.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
 
     // Whether the disk is full and a new snapshot would free room: the stored data is much larger than the state, or the log is larger than
-    // what the snapshot would write. If the log has no room left to continue, any log of some size counts.
+    // what the snapshot would write. If the log has no room left to continue, any log above FreedBytesMin is enough.
     private bool FreesRoom =>
         log.Trouble == DiskFault.Full
         && !_isCompacting
         && (
             Garbage(_latestBytes) > machine.Bytes / 4
-            // A large state shares its payloads with its snapshots, so one costs little.
+            // Snapshots refer to shared payloads instead of copying them, so those bytes add little to the cost of a snapshot.
             || Garbage(_policy.StoredStateBytes) > ((machine.Bytes - machine.SharedBytes) / 4) + (machine.SharedBytes / 32)
             || log.BytesOf(id) - _lentBytes - FreedBytesMin > (log.IsCramped ? 0 : 2 * (machine.Bytes - machine.SharedBytes))
         );
@@ -215,8 +215,8 @@ internal sealed class GroupSnapshots(
         });
 
     /// <summary>
-    /// Reads a received snapshot on another thread, before it replaces anything. The sender has computed the checksum, so a faulty leader
-    /// can send nonsense, after which this node could neither continue nor start again.
+    /// Reads a received snapshot on another thread, before it replaces anything. A valid checksum is not enough, because a faulty leader
+    /// computes it over its faulty data. After installing such a snapshot, this node could neither continue nor restart.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="then">
@@ -251,7 +251,7 @@ internal sealed class GroupSnapshots(
     {
         var members = MemberDirectory.Cut(state, out var rest);
         var bytes = state.Length;
-        // A new group, and one that has moved away, store only the members.
+        // The snapshot of a new group, or of a group that has left this node, contains only the members and no state.
         var place = rest.Length == 0 ? rest.Dispose : machine.Load(rest);
         return () =>
         {
@@ -267,7 +267,7 @@ internal sealed class GroupSnapshots(
         };
     }
 
-    /// <summary>Stores a snapshot at or after an index, unless there is one.</summary>
+    /// <summary>Requests a snapshot at or after an index. An existing snapshot is used if it is recent enough.</summary>
     /// <param name="from">The index, which must have been applied.</param>
     /// <param name="then">Called on the Raft loop with the snapshot; null if it could not be written.</param>
     public void Want(LogIndex from, Action<Snapshot?> then) => _wanted.Add((from, then));
@@ -356,8 +356,8 @@ internal sealed class GroupSnapshots(
             }
             else if (isLatest)
             {
-                // The next attempt comes after a pause, and not with the next entry. A new member may need this snapshot before the group
-                // can commit another one.
+                // Retry after a pause instead of waiting for the next entry. The group may be unable to commit another entry until a new
+                // member has received this snapshot.
                 _pause = PauseTicks;
                 Answer(null);
             }
@@ -446,8 +446,8 @@ internal sealed class GroupSnapshots(
     }
 
     /// <summary>
-    /// Whether the policy asks for a snapshot. A yes is confirmed with a fresh measurement, because the log looks too large beside a state
-    /// that has grown since it was measured.
+    /// Whether the policy asks for a snapshot. If it does, the state is measured again and the policy is asked once more, because an
+    /// outdated, smaller size of the state makes the log look too large.
     /// </summary>
     private bool IsDue(LogIndex applied)
     {

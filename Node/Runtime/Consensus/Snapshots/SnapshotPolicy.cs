@@ -103,8 +103,8 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
             && (
                 (entries >= entriesMax && logBytes >= Cost(stateBytes) / 2)
                 || logBytes >= Math.Max(logBytesMin, Cost(stateBytes))
-                // The state has shrunk far below its last snapshot. Acks and purges add little to the log, so the rules above would not
-                // free that disk space.
+                // The state has shrunk far below its last snapshot. Acknowledging or purging queue messages adds little to the log, so the
+                // rules above would not free that disk space.
                 || Math.Min(snapshotBytes, StoredStateBytes) > (2 * stateBytes) + Limits.LogBytesBeforeSnapshot
                 || (AllowsIdleSnapshot && snapshotBytes + logBytes > (2 * stateBytes) + Limits.LogBytesAtRest)
             );

@@ -4,8 +4,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>
-/// Limits the rate of all snapshot transfers of a node together. After a pause, it allows a burst of a tenth of a second's bytes, or one
-/// chunk if that is more. Not safe for concurrent use.
+/// Limits the rate of all snapshot transfers of a node together. After a pause, it allows a burst of 100 ms at the full rate, or one chunk
+/// if that is more. Not safe for concurrent use.
 /// </summary>
 internal sealed class SnapshotRate
 {

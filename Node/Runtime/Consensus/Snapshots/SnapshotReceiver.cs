@@ -53,8 +53,8 @@ internal sealed class SnapshotReceiver(SnapshotWriter writer, long size) : IDisp
             return null;
         }
 
-        // Two leaders may have encoded the same snapshot differently, and one continued the other's transfer. If this one were kept, every
-        // later transfer would fail.
+        // Discard a snapshot that does not match. Two leaders may have encoded the same snapshot differently, and the second may have
+        // resumed the first one's transfer. If the mixed file were kept, every later transfer would fail too.
         var trouble =
             writer.Bytes == size
                 ? "the snapshot's checksum is wrong"

@@ -24,7 +24,7 @@ internal sealed class SnapshotSource(SnapshotReader reader, SnapshotRate rate, i
     /// <param name="offset">The offset. If it is invalid, nothing more is read, and the receiver deletes its part.</param>
     public void GoOnFrom(long offset) => _at = offset < 0 || offset > Bytes ? Bytes : offset;
 
-    /// <summary>Reserves the next part in the rate. Must be called once for each part.</summary>
+    /// <summary>Charges the next part to the rate limit. Must be called once for each part.</summary>
     /// <returns>How long to wait before the part is read and sent.</returns>
     public TimeSpan Take(TimeSpan now) => rate.Take(NextBytes, now);
 

@@ -9,7 +9,10 @@ namespace Wetware.Host.Consensus.StateMachines;
 /// </summary>
 internal sealed class DigestHistory
 {
-    /// <summary>Entries whose digests are kept, 16 bytes each. Replicas that are further apart are compared in a later round.</summary>
+    /// <summary>
+    /// The number of recent entries whose digests are kept, at 16 bytes each. Replicas that are further apart are compared in a later
+    /// round.
+    /// </summary>
     public const int EntriesMax = 4096;
 
     // A ring by log index. Invariant: its length is a power of two, and it has the last _count entries up to _last.

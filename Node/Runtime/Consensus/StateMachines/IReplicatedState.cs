@@ -5,15 +5,18 @@ using Wetware.Host.Consensus.Alarms;
 namespace Wetware.Host.Consensus.StateMachines;
 
 /// <summary>
-/// The state machine of a Raft group. Not safe for concurrent use. Every input has a result: whatever the bytes of a command are, every
-/// replica gives the same reply and reaches the same state.
+/// The state machine of a Raft group. Not safe for concurrent use. It must be deterministic and accept any input: whatever the bytes of a
+/// command are, every replica gives the same reply and reaches the same state.
 /// </summary>
 internal interface IReplicatedState
 {
     /// <summary>A hash of the whole state. It is equal on every replica after the same index.</summary>
     ulong Digest { get; }
 
-    /// <summary>False while local damage changes <see cref="Digest"/>, but not what the machine does.</summary>
+    /// <summary>
+    /// Whether <c>Digest</c> can be compared with other replicas. False while locally damaged data alters the digest without affecting the
+    /// machine's behaviour.
+    /// </summary>
     bool IsDigestComparable => true;
 
     /// <summary>The version of the replicated behaviour and data format that this state uses (its cluster level).</summary>
@@ -26,8 +29,8 @@ internal interface IReplicatedState
     long SharedBytes => 0;
 
     /// <summary>
-    /// The approximate memory of the state in bytes. After a reduction of the state, it may be larger than necessary. Loading the state
-    /// reduces it.
+    /// The approximate memory that the state holds, in bytes. After the state has shrunk, this can be more than it needs; reloading the
+    /// state from a snapshot frees the excess.
     /// </summary>
     long BytesHeld => Bytes;
 
@@ -42,7 +45,7 @@ internal interface IReplicatedState
     /// <summary>Why memory is too short even for internal commands that add data; null if it is not.</summary>
     string? MemoryRefusal => null;
 
-    /// <summary>The latest time of a command that was applied, also before the snapshot that the state comes from.</summary>
+    /// <summary>The latest timestamp of any applied command, including the commands that a loaded snapshot covers.</summary>
     ulong Clock => 0;
 
     /// <summary>How <see cref="Clock"/> relates to the calendar date.</summary>
@@ -94,7 +97,7 @@ internal interface IReplicatedState
     /// </summary>
     IStateCapture CaptureEarly() => Capture();
 
-    /// <summary>Reads a stored state on any thread, while the machine continues with its own.</summary>
+    /// <summary>Reads a stored state on any thread, while the machine continues with its current state.</summary>
     /// <param name="snapshot">Disposed of by the machine, which can read parts of it later.</param>
     /// <returns>An action that quickly replaces the machine's state. It must be called on the machine's thread.</returns>
     /// <exception cref="InvalidDataException">The bytes are not an intact snapshot.</exception>

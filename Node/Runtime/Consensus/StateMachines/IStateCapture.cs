@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Wetware.Host.Consensus.StateMachines;
 
 /// <summary>
-/// The whole state of a state machine at one moment. The machine can continue. Must be disposed on the machine's thread after it was
-/// written.
+/// The whole state of a state machine at one moment. The machine can keep applying commands meanwhile. Must be disposed on the machine's
+/// thread after it was written.
 /// </summary>
 internal interface IStateCapture : IDisposable
 {

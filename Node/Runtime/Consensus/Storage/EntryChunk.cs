@@ -9,7 +9,9 @@ namespace Wetware.Host.Consensus.Storage;
 /// </summary>
 internal sealed class EntryChunk
 {
-    /// <summary>The byte with which a simulator overwrites a returned array, so that a late reader gets a damaged entry.</summary>
+    /// <summary>
+    /// The byte with which a simulator overwrites a returned array, so that a use after free shows up as a damaged entry.
+    /// </summary>
     private const byte Poison = 0xDD;
 
     private int _holders;
@@ -28,14 +30,14 @@ internal sealed class EntryChunk
         return chunk;
     }
 
-    /// <summary>Adds a holder. The caller must know that another one exists.</summary>
+    /// <summary>Increments the reference count, which must not have dropped to zero.</summary>
     public void Hold()
     {
         var holders = Interlocked.Increment(ref _holders);
         Invariant.Check(holders > 1);
     }
 
-    /// <summary>Removes a holder. One that never calls this leaves the array to the garbage collector.</summary>
+    /// <summary>Decrements the reference count. If a holder never calls this, the array is garbage-collected instead of pooled.</summary>
     public void Release()
     {
         var holders = Interlocked.Decrement(ref _holders);

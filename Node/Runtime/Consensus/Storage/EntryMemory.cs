@@ -5,13 +5,16 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// The memory of a group's recent commands, which the Raft core and the log keep by reference. They lie in chunks. A chunk is reused
-/// when the group has let go of all its entries, and all messages that share it have been sent. Owned by the Raft loop.
+/// The memory of a group's recent commands, which the Raft core and the log keep by reference. The commands are stored in pooled chunks. A
+/// chunk is reused when the group has released all its entries, and all messages that share it have been sent. Owned by the Raft loop.
 /// </summary>
-/// <param name="poisons">Whether a chunk is overwritten before its reuse, so that a simulator notices a late reader.</param>
+/// <param name="poisons">Whether a chunk is overwritten before its reuse, so that a simulator notices a use after free.</param>
 internal sealed class EntryMemory(bool poisons = false)
 {
-    /// <summary>Bytes of the largest payload in reused memory. The garbage collector owns larger ones, so they are never copied.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a payload in a pooled chunk. Larger payloads stay in garbage-collected arrays, so they are never
+    /// copied.
+    /// </summary>
     public const int PayloadBytesMax = 512 << 10;
 
     private const int ChunkBytes = 32 << 10;
@@ -27,7 +30,7 @@ internal sealed class EntryMemory(bool poisons = false)
     /// </summary>
     private const long WaitingBytesMax = 16 << 20;
 
-    // Invariant: this has the open chunk and the full ones, and is one holder of each.
+    // Invariant: this dictionary contains the open chunk and all full chunks, and holds one reference to each.
     private readonly Dictionary<byte[], EntryChunk> _chunks = [];
     private readonly Queue<(byte[] Bytes, LogIndex Last)> _full = new();
     private long _fullBytes;
@@ -45,7 +48,7 @@ internal sealed class EntryMemory(bool poisons = false)
     /// </summary>
     public static bool IsReused(in Entry entry) => entry is { Type: EntryType.Normal, Data.Length: > 0 and <= PayloadBytesMax };
 
-    /// <summary>Memory of undefined content for the payload of the entry at an index.</summary>
+    /// <summary>Allocates uninitialized memory for the payload of the entry at an index.</summary>
     public Memory<byte> Take(LogIndex index, int bytes)
     {
         if (bytes > PayloadBytesMax)
@@ -100,7 +103,9 @@ internal sealed class EntryMemory(bool poisons = false)
     public EntryChunk? Find(ReadOnlyMemory<byte> payload) =>
         MemoryMarshal.TryGetArray(payload, out var part) && _chunks.TryGetValue(part.Array!, out var chunk) ? chunk : null;
 
-    /// <summary>Frees the chunks with only entries below an index. Only messages that hold their chunks may still refer to those entries.</summary>
+    /// <summary>
+    /// Releases the chunks whose entries are all below an index. Only messages that hold their chunks may still refer to those entries.
+    /// </summary>
     public void FreeBelow(LogIndex index)
     {
         while (_full.TryPeek(out var oldest) && oldest.Last < index)

@@ -2,10 +2,10 @@ using Wetware.Core;
 
 namespace Wetware.Host.Consensus.Storage;
 
-/// <summary>Runs the slow part of the log's work on other threads. The Raft loop is notified of its end by an event.</summary>
+/// <summary>Runs the slow part of the log's work on other threads. The Raft loop receives an event when the work has ended.</summary>
 internal interface ILogScheduler
 {
-    /// <summary>Runs a flush, and posts <see cref="RaftEventKind.Flushed"/> when it has ended. There is one at a time.</summary>
+    /// <summary>Runs a flush, and posts <see cref="RaftEventKind.Flushed"/> when it has ended. Only one flush runs at a time.</summary>
     void Flush(Action run);
 
     /// <summary>Stores a snapshot, and posts the returned action as a <see cref="RaftEventKind.Call"/>.</summary>

@@ -27,7 +27,7 @@ internal interface ILogWriter : IDiskState
     /// Makes a snapshot that this node has stored the one that is sent to other members, and removes the log before it, except for
     /// <paramref name="keep"/>.
     /// </summary>
-    /// <returns>Whether it is in use. A leader's newer one may be in use instead.</returns>
+    /// <returns>False if the snapshot is not used, because a newer one from the leader has been installed.</returns>
     bool Offer(GroupId group, Snapshot stored, LogRetention keep);
 
     /// <summary>The size of a group's entries in the log, in bytes.</summary>
@@ -66,7 +66,7 @@ internal interface ILogWriter : IDiskState
     void Tick();
 
     /// <summary>Called when the Raft loop has no more data for now. Waiting data can be written to the disk.</summary>
-    /// <returns>Whether jobs have already returned, so that there may be more data.</returns>
+    /// <returns>Whether jobs completed during this call, in which case their groups may have more to write.</returns>
     /// <exception cref="Exception">The disk has lost data. The node stops.</exception>
     bool Pump();
 
@@ -75,7 +75,7 @@ internal interface ILogWriter : IDiskState
     void Flushed();
 
     /// <summary>
-    /// Makes room on a full disk by lending it reserved space, for a snapshot that frees more than it uses. <see cref="ReturnRoom"/> must
+    /// On a full disk, temporarily releases reserved space for a snapshot that frees more than it uses. <see cref="ReturnRoom"/> must
     /// follow.
     /// </summary>
     /// <param name="group">The group.</param>

@@ -6,7 +6,8 @@ namespace Wetware.Host.Consensus.Storage;
 /// <summary>Flushes the log on its own thread, so that no other work delays a sync. Snapshots are stored on the thread pool.</summary>
 internal sealed class LogThread : ILogScheduler, IDisposable
 {
-    // The most turns (iterations) of the Raft loop that this thread runs after a flush, so that the next flush does not wait for long.
+    // The maximum number of turns (iterations) of the Raft loop that this thread runs after a flush, so that the next flush does not wait
+    // for long.
     private const int TurnsMax = 3;
 
     private readonly RaftLoop _loop;

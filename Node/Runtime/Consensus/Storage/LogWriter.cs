@@ -23,7 +23,8 @@ namespace Wetware.Host.Consensus.Storage;
 internal sealed class LogWriter : ILogWriter
 {
     /// <summary>
-    /// The pause in ticks after a reclaim that found no disk space, or after lending reserved disk space to a snapshot did not help.
+    /// The pause in ticks after a reclaim (deletion of unneeded log segments) that found no disk space, or after lending reserved disk
+    /// space to a snapshot did not help.
     /// </summary>
     private const int PauseTicks = 200;
 
@@ -274,7 +275,8 @@ internal sealed class LogWriter : ILogWriter
             return false;
         }
 
-        // On a full disk, there is one flush for each tick. A batch takes at least two sectors, so more would use up the last segment.
+        // On a full disk, flush at most once per tick. Each flush takes at least two sectors, so frequent small flushes would use up the
+        // last segment.
         if (_flushedAt == _ticks && (IsCramped || _log.Room.AwaitsSegment))
         {
             return false;
@@ -363,8 +365,8 @@ internal sealed class LogWriter : ILogWriter
         Invariant.Check(_log.DurableBatch == _closed.LastNumber);
         foreach (var group in _closed.Replaced)
         {
-            // A group that has voters again has returned to this node. The record that installs its newer snapshot may not be durable
-            // yet, so a restart could still need the older one.
+            // Prune only if the group still has no voters. If it has some, it has moved back to this node. The record that installs its
+            // newer snapshot may not be durable yet, so a restart could still need the older snapshot.
             if (group.ConfState.Voters.IsEmpty)
             {
                 _log.Snapshots.Prune(group);
@@ -418,7 +420,8 @@ internal sealed class LogWriter : ILogWriter
         _log.Room.SnapshotGrowthBytes = growth;
         _log.Room.Look();
 
-        // The current segment can last a quiet node for hours. The disk still counts as full, because no snapshot or restart fits.
+        // A quiet node could keep writing to its current segment for hours. The disk still counts as full, because it has no room for a
+        // snapshot or a restart.
         _disk.Look(_log.Room is { Space: LogSpace.Enough, FreeBytes: < FreeBytesMin } ? LogSpace.Short : _log.Room.Space);
     }
 
@@ -474,7 +477,8 @@ internal sealed class LogWriter : ILogWriter
         public bool MustSync { get; set; }
 
         /// <summary>
-        /// Whether it must be flushed although no job waits for that. A compaction frees disk space only once it is durable.
+        /// Whether the batch must be flushed even though no job is waiting for a sync. A compaction frees disk space only once it is
+        /// durable.
         /// </summary>
         public bool IsFlushDue { get; set; }
 

@@ -12,7 +12,7 @@ namespace Wetware.Host.Consensus.Storage;
 /// </remarks>
 internal sealed class ReaderPool(Guard guard)
 {
-    /// <summary>The most threads. More are started only for reads on which a state machine is blocked.</summary>
+    /// <summary>The maximum number of threads. It is exceeded only for reads on which a state machine is blocked.</summary>
     public const int CountMax = 4;
 
     private static readonly TimeSpan s_idleMax = TimeSpan.FromSeconds(1);

@@ -26,7 +26,8 @@ internal sealed class SnapshotSaver(SnapshotStore snapshots, ILogScheduler work,
             var writer = snapshots.Begin(group, metadata);
             if (writer.Bytes > 0)
             {
-                // The file has the start of a snapshot at the same index, such as a leader's. That may encode the same state differently.
+                // A partial snapshot with the same index exists, for example from an interrupted transfer. It may encode the same state
+                // differently, so discard it instead of continuing it.
                 writer.Discard();
                 writer = snapshots.Begin(group, metadata);
             }

@@ -10,7 +10,8 @@ namespace Wetware.Host.Consensus.Storage;
 internal sealed class TermHistory(ulong[] numbers)
 {
     /// <summary>
-    /// The most terms that are kept. A member that has missed more elections installs a snapshot without comparing it with its own entries.
+    /// The maximum number of terms that are kept. A member that has missed more elections installs a snapshot without comparing it with its
+    /// own entries.
     /// </summary>
     private const int TermsMax = 256;
 

@@ -5,9 +5,9 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
-/// Saves a busy leader a packet for each follower and commit. A message that only tells a new commit index is held back, unless requests
-/// wait at the follower. The next append makes the held message unnecessary. Otherwise, it is sent before any other message to that
-/// follower, or at the next tick. Owned by the Raft loop.
+/// Reduces the packets that a busy leader sends. A commit notice (a message that only carries a new commit index) is held back, unless
+/// requests wait at the follower. The next append makes the held message unnecessary. Otherwise, it is sent before any other message to
+/// that follower, or at the next tick. Owned by the Raft loop.
 /// </summary>
 internal sealed class CommitNotices(GroupId group, IPeerLinks links, EntryMemory memory)
 {
@@ -26,7 +26,7 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links, EntryMemory
     /// </summary>
     public bool IsBusy => _inThisTick + _inLastTick > BusyNotices;
 
-    /// <summary>Handles the hints of a follower's answer.</summary>
+    /// <summary>Records whether a follower allows its commit notices to be delayed.</summary>
     public void Hear(NodeId member, MemberHints hints) =>
         _ = (hints & MemberHints.CommitCanWait) != 0 ? _patient.Add(member) : _patient.Remove(member);
 
@@ -63,8 +63,8 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links, EntryMemory
         _held.Clear();
         if (_inLastTick == 0)
         {
-            // The set is cleared when the group is idle, so that members that have left do not stay in it. The others repeat their hint in
-            // each answer.
+            // The set is cleared when the group is idle, so that members that have left do not stay in it. Current members are added again
+            // by their next response.
             _patient.Clear();
         }
     }

@@ -24,7 +24,7 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
     /// </summary>
     public static readonly TimeSpan Proof = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long two processes of one member are shown after they were last heard together.</summary>
+    /// <summary>How long a member is still reported as duplicated after its two processes were last heard together.</summary>
     public static readonly TimeSpan Shown = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
@@ -143,7 +143,7 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
 
         public long HeardAt { get; set; } = now;
 
-        /// <summary>The other process that was heard last, and since when.</summary>
+        /// <summary>The most recently heard second process that claims to be this member.</summary>
         public ServerId Rival { get; set; }
 
         public long RivalSince { get; set; }

@@ -12,7 +12,9 @@ namespace Wetware.Host.Consensus.Transport;
 /// </summary>
 internal sealed class Envelope
 {
-    /// <summary>Payloads with fewer bytes in all are copied, so that a small message that waits does not keep a whole chunk.</summary>
+    /// <summary>
+    /// If the payloads total fewer bytes than this, they are copied, so that a small queued message does not keep a whole chunk alive.
+    /// </summary>
     public const int SharedBytesMin = 4 << 10;
 
     private readonly List<EntryChunk> _held = [];
@@ -64,10 +66,10 @@ internal sealed class Envelope
         }
     }
 
-    /// <summary>Takes over the array from <see cref="ByteArrays"/> in which those payloads lie.</summary>
+    /// <summary>Takes over the array from <see cref="ByteArrays"/> that contains the payloads of the entries.</summary>
     public void AdoptPayloads(byte[] array) => _payloads = array;
 
-    /// <summary>The size of those payloads.</summary>
+    /// <summary>The total bytes of the payloads for which <c>EntryMemory.IsReused</c> is true.</summary>
     public int CountReusedBytes()
     {
         var bytes = 0;

@@ -22,7 +22,9 @@ internal enum MemberHints : byte
     /// <summary>From the leader: the receiver votes, or will once it has caught up.</summary>
     VotePlanned = 16,
 
-    /// <summary>From the leader: some member has a problem that every node should report, so the receiver should ask the others.</summary>
+    /// <summary>
+    /// From the leader: some member has a problem that every node should report, so the receiver should ask the other members for details.
+    /// </summary>
     Alert = 32,
 
     /// <summary>The follower has no memory even for data that internal commands add.</summary>

@@ -84,7 +84,10 @@ internal static class MessageCodec
             Snapshot = wire.HasSnapshot ? new Snapshot(Read(wire.Snapshot), default) : null,
         };
 
-    /// <summary>Adds its entries to a message that was read. Their payloads still lie in the request, until <see cref="KeepPayloads"/>.</summary>
+    /// <summary>
+    /// Reads the entries of a message into an envelope. Their payloads still point into the request's buffer, until
+    /// <see cref="KeepPayloads"/>.
+    /// </summary>
     public static Envelope ReadEntries(Wire.Message.Reader wire, in Message message)
     {
         var entries = wire.Entries;

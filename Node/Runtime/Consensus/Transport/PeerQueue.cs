@@ -10,7 +10,7 @@ namespace Wetware.Host.Consensus.Transport;
 /// </summary>
 internal sealed class PeerQueue(NodeId to)
 {
-    // The size of a message without the payloads of its entries, and of an entry without its payload.
+    // The approximate overhead on the wire, in bytes, of a message and of an entry, excluding payloads.
     private const int MessageBytes = 128;
     private const int EntryBytes = 32;
 

@@ -62,7 +62,7 @@ internal sealed class PeerQueues(IMessageTransport carrier) : IPeerLinks
         }
     }
 
-    /// <summary>The notifications for the groups about their messages.</summary>
+    /// <summary>Takes the pending events that tell groups about messages that could not be delivered.</summary>
     /// <returns>Valid until the next call.</returns>
     public ReadOnlySpan<RaftEvent> TakeNotices()
     {

@@ -58,7 +58,7 @@ internal sealed class RaftLinks(
         where failure is not null
         select new HealthCondition(ConditionKind.MemberFailed, default, $"member {link.Key}: {failure.Message}") { Replica = link.Key };
 
-    /// <summary>Fails if this process must stop, because another one is the same member.</summary>
+    /// <summary>Faults if this process must stop, because another process is running as the same member.</summary>
     public Task Refused => _refused.Task;
 
     public SendOutcome Carry(MessageBatch batch) => Find(batch.To).Carry(batch);
@@ -124,7 +124,8 @@ internal sealed class RaftLinks(
                     return SendOutcome.Lost;
                 }
 
-                // The batch waits for the connection. Without its first messages, an election would take another timeout.
+                // Keep the batch until the connection is open. If these first messages were dropped, an election would take another
+                // timeout.
                 _ = DialAsync(target.Peer, target.Addresses, batch);
                 return SendOutcome.UnderWay;
             }
@@ -165,8 +166,9 @@ internal sealed class RaftLinks(
             }
             catch (RpcException failure) when (failure.Reason == FailureReason.Conflict)
             {
-                // The member has this state, for example because its answer to an earlier transfer was lost. After a failure, the leader
-                // would offer the same snapshot for ever. After a success it probes with the entries that follow, which is always safe.
+                // The member already has this state, for example because its answer to an earlier transfer was lost. Report a success: the
+                // leader then probes with the following entries, which is always safe. After a failure, it would offer the same snapshot
+                // for ever.
                 hasFailed = false;
             }
             catch (Exception failure) when (failure is RpcException or WetwareException or LogException or IOException)

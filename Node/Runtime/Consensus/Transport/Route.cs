@@ -20,7 +20,8 @@ internal sealed class Route
 
     /// <summary>A connection that the member has opened.</summary>
     /// <param name="back">
-    /// The member's service for Raft messages. The garbage collector frees it, because calls may be starting on it.
+    /// The member's service for Raft messages. It is never disposed, because another thread may be starting a call on it; the garbage
+    /// collector frees it.
     /// </param>
     public Route(Capability back) => _consensus = back;
 
