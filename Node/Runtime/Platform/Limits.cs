@@ -3,9 +3,11 @@ namespace Wetware.Host.Platform;
 /// <summary>The limits of the node, each with its unit and its reason.</summary>
 internal static class Limits
 {
-    /// <summary>Characters of a namespace. Every handshake contains it.</summary>
+    /// <summary>The maximum length of a namespace, in characters. Every handshake contains it.</summary>
     public const int NamespaceCharsMax = 64;
 
-    /// <summary>Characters of one "key=value" label. Every heartbeat contains the labels and must fit in a datagram.</summary>
+    /// <summary>
+    /// The maximum length of one "key=value" label, in characters. Every heartbeat contains the labels and must fit in a datagram.
+    /// </summary>
     public const int MetaCharsMax = 256;
 }

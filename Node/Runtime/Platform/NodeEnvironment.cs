@@ -50,10 +50,10 @@ internal sealed class NodeEnvironment : IAsyncDisposable
 
     public ILogger Logger { get; }
 
-    /// <summary>The id of this run.</summary>
+    /// <summary>The id of this run of the node, which changes at each start.</summary>
     public ServerId Server { get; }
 
-    /// <summary>Ends the jobs.</summary>
+    /// <summary>Cancelled when the node stops, which ends its background jobs.</summary>
     public CancellationToken Stopping { get; }
 
     public static ulong NewSeed() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));

@@ -6,11 +6,11 @@ namespace Wetware.Host.Replication;
 
 /// <summary>
 /// Limits the bytes of the in-flight commands of all sessions. Each session has one limiter, in which its commands wait in order. A command
-/// that waits is charged to its connection, and ends with it. One in flight is copied for the log and for each member, and outlives its
-/// connection. Safe for concurrent use.
+/// that waits is charged to its connection, and ends with it. A command in flight is copied for the log and for each member, and outlives
+/// its connection. Safe for concurrent use.
 /// </summary>
 /// <param name="shared">From <see cref="NewShared"/>, for all sessions of a node.</param>
-// A semaphore without a wait handle has no resources to release.
+// The class need not be disposable: its semaphore has no wait handle, and so no resources to release.
 #pragma warning disable CA1001
 internal sealed class CommandLimiter(FairSemaphore<CommandLimiter> shared)
 #pragma warning restore CA1001
@@ -20,7 +20,7 @@ internal sealed class CommandLimiter(FairSemaphore<CommandLimiter> shared)
     /// </summary>
     private const int SmallBytesMax = 2 << 10;
 
-    /// <summary>Bytes of all commands in flight, however large the budget is. More would not keep the disk busier.</summary>
+    /// <summary>The maximum bytes of all commands in flight, however large the budget is. More would not keep the disk busier.</summary>
     private const long BytesMax = 32L << 20;
 
     private readonly SemaphoreSlim _first = new(1);
@@ -55,7 +55,9 @@ internal sealed class CommandLimiter(FairSemaphore<CommandLimiter> shared)
 
     private void Refund(int bytes) => shared.Release(this, bytes);
 
-    /// <summary>The room for one command. Until <see cref="Sent"/>, the session's later commands wait, so that none overtakes it.</summary>
+    /// <summary>
+    /// The permit for one in-flight command. Until <see cref="Sent"/>, the session's later commands wait, so that none overtakes it.
+    /// </summary>
     internal struct Permit(CommandLimiter limiter, int chargedBytes)
     {
         private bool _holdsLater = true;

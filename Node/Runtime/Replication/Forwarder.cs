@@ -15,8 +15,8 @@ namespace Wetware.Host.Replication;
 
 /// <summary>
 /// Sends commands from this node to the leader, in the order of their arrival. Commands that arrive while several requests are in progress
-/// share the next one. A request waits only while the leader stays the same: a frozen or disconnected one answers late or never. Safe for
-/// concurrent use.
+/// share the next one. A request is cancelled when the leader changes, because a frozen or disconnected leader answers late or never. Safe
+/// for concurrent use.
 /// </summary>
 /// <param name="group">The group.</param>
 /// <param name="pool">The connections to other nodes.</param>
@@ -97,7 +97,7 @@ internal sealed class Forwarder(
         }
         catch (Exception failure)
         {
-            // Whatever happens, the callers get an outcome, and the next request can start.
+            // Return every failure as a value, so that the callers always get an outcome and the next request can start.
             return (null, $"leader {leader} cannot be reached: {failure.Message}");
         }
     }

@@ -23,12 +23,12 @@ internal sealed class GroupPeers(
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find
 )
 {
-    /// <summary>How long a member has for a small answer. Then it counts as silent, and another one is asked.</summary>
+    /// <summary>The timeout of a small call to a member. Then it counts as silent, and another one is asked.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// How long a survey waits for a member that did not answer the last time. It is short, so that a lost member does not slow down every
-    /// survey.
+    /// How long a status survey of all members waits for a member that did not answer the last time. It is short, so that a lost member
+    /// does not slow down every survey.
     /// </summary>
     private static readonly TimeSpan s_glance = TimeSpan.FromMilliseconds(200);
 

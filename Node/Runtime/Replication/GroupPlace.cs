@@ -29,16 +29,16 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// </summary>
     public ImmutableArray<NodeId> Leaving { get; init; } = [];
 
-    /// <summary>The wanted members that were not voters when the last move ended.</summary>
+    /// <summary>The planned voters that are joining in the current move: they were not voters when the last move ended.</summary>
     public ImmutableArray<NodeId> Coming { get; init; } = [];
 
     /// <summary>
-    /// The learners that stand by for a vote. Invariant: none is wanted, and there are none below cluster level 4 (an older version of the
-    /// replicated behaviour).
+    /// The learners that stand by for a vote. Invariant: no spare is in <c>Wanted</c>, and there are no spares below cluster level 4 (an
+    /// older version of the replicated behaviour).
     /// </summary>
     public ImmutableArray<NodeId> Spares { get; init; } = [];
 
-    /// <summary>The spares that have caught up, and whose machine runs. Not stored.</summary>
+    /// <summary>The spares that have caught up, and whose application state machine is running. Not stored.</summary>
     public IReadOnlySet<NodeId> ReadySpares { get; init; } = ImmutableHashSet<NodeId>.Empty;
 
     /// <summary>
@@ -55,12 +55,14 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// </summary>
     public int Epoch { get; init; }
 
-    /// <summary>Whether its epoch begins with an empty state, and not with the replica of its founder.</summary>
+    /// <summary>
+    /// Whether the current epoch began with an empty state, instead of the data of the member on which the group was recovered.
+    /// </summary>
     public bool IsEmptied { get; init; }
 
     /// <summary>
-    /// Whether the group was recovered in the middle of a split. The queues that still move here keep their numbers, so the recovery must
-    /// not skip those.
+    /// Whether the group was recovered while a split was moving queues to it. Those queues keep their numbers, so the recovery must not
+    /// skip queue numbers as it normally does.
     /// </summary>
     public bool AwaitsSplit { get; init; }
 
@@ -73,10 +75,12 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// <summary>Whether the group has no leader at the moment. Not stored.</summary>
     public bool IsStuck { get; init; }
 
-    /// <summary>The size of its state. Not stored.</summary>
+    /// <summary>The size of the group's state in bytes. Not stored.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>The members that can have a replica, because they have its state machine; null for all. Not stored.</summary>
+    /// <summary>
+    /// The members that can have a replica, because they have the code of the group's state machine; null if every member can. Not stored.
+    /// </summary>
     public IReadOnlySet<NodeId>? Hosts { get; init; }
 
     public bool IsFounded => Settled > LogIndex.Zero;
@@ -147,7 +151,10 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 
     public bool IsAt(NodeId node) => Wanted.Contains(node) || Leaving.Contains(node) || Spares.Contains(node);
 
-    /// <summary>Returns the entry with the members that have the code of the group's state machine; null for a group without one.</summary>
+    /// <summary>
+    /// Returns a copy with <c>Hosts</c> set to the members that have the code of the group's state machine. <c>hosts</c> is null for a
+    /// group without an application state machine.
+    /// </summary>
     public GroupPlace WithHosts(IReadOnlySet<NodeId>? hosts, int level) =>
         this with
         {
@@ -165,7 +172,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
         return this with { Spares = spares, Leaving = [.. Leaving.Union(Spares.Except(spares))] };
     }
 
-    /// <summary>Starts a move, or gives the current one another goal.</summary>
+    /// <summary>Starts a move to the given voters, or changes the target of the move in progress.</summary>
     public GroupPlace MoveTo(ImmutableArray<NodeId> wanted)
     {
         Invariant.Check(IsFounded && wanted.Length > 0 && wanted.Distinct().Count() == wanted.Length);
@@ -178,7 +185,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
         };
     }
 
-    /// <summary>Ends a move, because the wanted voters and the spares were the only members at an index.</summary>
+    /// <summary>Ends a move. At the given log index, the group's members were exactly the wanted voters and the spares.</summary>
     public GroupPlace SettleAt(LogIndex index)
     {
         Invariant.Check(index > LogIndex.Zero);

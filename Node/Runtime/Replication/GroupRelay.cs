@@ -8,13 +8,13 @@ namespace Wetware.Host.Replication;
 /// <summary>Passes requests on to the members that have a replica of their group. Safe for concurrent use.</summary>
 /// <param name="router">Serves a request if the chosen member is this node.</param>
 /// <param name="peers">The other members.</param>
-/// <param name="timeout">How long a member has for a small request.</param>
+/// <param name="timeout">The timeout of a small request to a member.</param>
 internal sealed class GroupRelay(GroupRouter router, GroupPeers peers, TimeSpan timeout)
 {
     /// <summary>
-    /// The most bytes of long polls that wait at other members for a message or a change. They share their connections with Raft, so
-    /// further ones wait here. After <see cref="RoomMillisecondsMax"/>, such a request is sent as a plain query, so that it still sees new
-    /// data.
+    /// The maximum total bytes of relayed long polls that wait at other members. They share connections with Raft messages, so further long
+    /// polls queue on this node. After <see cref="RoomMillisecondsMax"/>, such a request is sent as a plain query, so that it still sees
+    /// new data.
     /// </summary>
     private const long WaitingBytesMax = 4 << 20;
 

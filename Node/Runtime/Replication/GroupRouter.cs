@@ -13,7 +13,7 @@ namespace Wetware.Host.Replication;
 /// <summary>Sends each request to this node's replica of its group, or else to a member that has one. Safe for concurrent use.</summary>
 internal sealed class GroupRouter : IGroupRouter
 {
-    /// <summary>How long the node's own commands are retried. Then their sender learns the reason.</summary>
+    /// <summary>How long the node's own commands are retried. After that, the sender gets the failure.</summary>
     private static readonly TimeSpan s_commandRetriesMax = TimeSpan.FromSeconds(0.5);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
@@ -22,7 +22,8 @@ internal sealed class GroupRouter : IGroupRouter
     private readonly GroupRelay _relay;
     private readonly ConcurrentDictionary<GroupId, LocalGroup> _local = new();
 
-    // Each request to an unknown group reads the placement directory (which members replicate each group), so concurrent reads are joined.
+    // Each request to an unknown group reads the placement directory (which members replicate each group), so concurrent reads are
+    // coalesced.
     private readonly ReadCoalescer<List<GroupPlace>> _localPlaces;
     private readonly ReadCoalescer<List<GroupPlace>> _places;
 
@@ -149,7 +150,10 @@ internal sealed class GroupRouter : IGroupRouter
             : await _relay.PassOnAsync(place, request, stop).ConfigureAwait(false);
     }
 
-    /// <summary>This node's service for a request; null unless it is known that no other member should be asked first.</summary>
+    /// <summary>
+    /// Returns the local service for a request, if this node is known to be the right one to serve it. Otherwise returns null, and the
+    /// request takes the full routing path.
+    /// </summary>
     private IGroupService? FindHome(in GroupRequest request)
     {
         if (request.Group == GroupInfo.First)

@@ -11,8 +11,8 @@ internal interface IGroupRouter
     TimeProvider Time { get; }
 
     /// <summary>
-    /// Sends a request with retries, for a sender that has none of its own, such as the node's background work. A command returns any
-    /// outcome; other requests throw unless they are answered.
+    /// Sends a request with retries, for a sender without its own retry loop, such as the node's background work. A failed command is
+    /// returned as an outcome; any other request throws if it gets no answer.
     /// </summary>
     /// <exception cref="WetwareException">There is no such group, or a request that is not a command got no answer.</exception>
     Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken);

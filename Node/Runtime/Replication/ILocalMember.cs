@@ -53,7 +53,7 @@ internal interface ILocalMember
 
     CertificateCensus Census { get; }
 
-    /// <summary>All conditions of the node. The layers above consensus add theirs.</summary>
+    /// <summary>All health conditions of the node. The layers above consensus add their own conditions to it.</summary>
     NodeHealth Health { get; }
 
     /// <summary>Returns the peer id and the addresses of a member; null if it is unknown.</summary>

@@ -3,12 +3,12 @@ using Wetware.Core;
 namespace Wetware.Host.Replication;
 
 /// <summary>
-/// Tells a frozen member from a request that takes long. While requests wait at the member, one small call at a time checks that it
-/// answers. Safe for concurrent use.
+/// Distinguishes a frozen member from a slow request. While requests wait at the member, one small call at a time checks that it answers.
+/// Safe for concurrent use.
 /// </summary>
-/// <param name="ask">Makes that call, within a time.</param>
+/// <param name="ask">Makes the liveness call, with a timeout.</param>
 /// <param name="time">The clock of the node.</param>
-// A source without a timer or a wait handle has no resources to release.
+// The class need not be disposable: its CancellationTokenSource has no timer or wait handle to release.
 #pragma warning disable CA1001
 internal sealed class MemberPulse(Func<TimeSpan, Task> ask, TimeProvider time)
 #pragma warning restore CA1001
@@ -16,7 +16,9 @@ internal sealed class MemberPulse(Func<TimeSpan, Task> ask, TimeProvider time)
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(0.25);
     private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>How long other members are preferred to a silent one. Its groups have new leaders by then.</summary>
+    /// <summary>
+    /// How long a member is avoided after it has missed a liveness check. By then, the groups that it led have new leaders.
+    /// </summary>
     private static readonly TimeSpan s_avoided = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();

@@ -8,8 +8,8 @@ internal enum RequestKind : byte
     AwaitReady = 2,
 
     /// <summary>
-    /// Asks for changes of keys. With a wait time, it only waits and returns no changes, because one change can wake many requests. Without
-    /// one, it reads them.
+    /// Asks for changes of keys. With a wait time, the request only waits for a change and does not return it, because one change can wake
+    /// many requests. Without a wait time, it returns the changes.
     /// </summary>
     AwaitChanges = 3,
     AwaitOffset = 4,

@@ -6,6 +6,6 @@ internal enum RequestTarget
     /// <summary>The machine for queues and keys, which every group has.</summary>
     BuiltIn,
 
-    /// <summary>The one that an application has registered, if the group has one.</summary>
+    /// <summary>The state machine that an application has registered, if the group has one.</summary>
     Application,
 }

@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Host.Platform.Budget;
 
-/// <summary>Combines the fixed limits of services with their parts of a budget.</summary>
+/// <summary>Lowers the fixed limits of services to their shares of the node's memory budget.</summary>
 internal static class BudgetedLimits
 {
     /// <summary>The same limit, lowered to a value if that is less.</summary>

@@ -1,9 +1,9 @@
 namespace Wetware.Host.Platform.Budget;
 
 /// <summary>
-/// The bytes of managed memory that one node can take, in named parts. Invariant: <see cref="Parts"/> add up to at most <see
-/// cref="Total"/>. Each other share is within the part that its comment names. Many consumers of a share also have a fixed limit, which is
-/// lower when there is much memory.
+/// The bytes of managed memory that one node can take, in named parts. Invariant: <see cref="Parts"/> add up to at most
+/// <see cref="Total"/>. Each other share is within the part that its comment names. Many consumers of a share also have a fixed limit, and
+/// the lower of the two applies.
 /// </summary>
 /// <param name="Total">The bytes of all parts.</param>
 internal readonly record struct MemoryBudget(long Total)
@@ -17,25 +17,25 @@ internal readonly record struct MemoryBudget(long Total)
     /// <summary>The state machines of all groups, with their caches.</summary>
     public long State => PerMille(600);
 
-    /// <summary>What peers can make connections hold.</summary>
+    /// <summary>The memory that connections may hold on behalf of their peers.</summary>
     public long Connections => PerMille(125);
 
     /// <summary>The entries of a group that are proposed and not yet committed.</summary>
     public long UncommittedEntries => PerMille(40);
 
-    /// <summary>Large commands between their connection and the log.</summary>
+    /// <summary>Large commands that have been received and are on their way to the log.</summary>
     public long Commands => PerMille(12);
 
-    /// <summary>Queries that wait for their turn.</summary>
+    /// <summary>Queries that wait for a concurrency permit.</summary>
     public long WaitingQueries => PerMille(33);
 
-    /// <summary>The values of anchors (named slots in a node's memory). Their paths may take half as much again.</summary>
+    /// <summary>The values of anchors (named slots in a node's memory). Their paths get an additional half of this amount.</summary>
     public long Anchors => PerMille(24);
 
     /// <summary>The values in channels.</summary>
     public long Channels => PerMille(20);
 
-    /// <summary>Subscriptions to topics. The messages that wait for slow subscribers may take as much again.</summary>
+    /// <summary>Subscriptions to topics. The messages that wait for slow subscribers get the same amount in addition.</summary>
     public long Topics => PerMille(36);
 
     /// <summary>The cache for bytecode.</summary>
@@ -61,12 +61,12 @@ internal readonly record struct MemoryBudget(long Total)
     public long Index => Total / 3;
 
     /// <summary>
-    /// Within <see cref="Index"/>: the part that clients can fill. The rest is kept for the cluster's own writes, so that keys can still be
-    /// revoked.
+    /// Within <see cref="Index"/>: the part that clients can fill. The rest is kept for the cluster's own writes, so that a peer's key can
+    /// still be revoked.
     /// </summary>
     public long ClientIndex => Total / 4;
 
-    /// <summary>Returns the budget of an option: the heap limit for zero, and never more than that.</summary>
+    /// <summary>Returns the budget for a configured size, capped at the process's heap limit. Zero means the heap limit.</summary>
     public static MemoryBudget Of(long bytesMax) => bytesMax > 0 && bytesMax < Process.Total ? new(bytesMax) : Process;
 
     private long PerMille(int share) => Total / 1000 * share;

@@ -70,10 +70,10 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     /// <summary>The number of waiting events. Safe for concurrent use.</summary>
     public int Waiting => _mailbox.Count;
 
-    /// <summary>Whether the loop must end or has ended.</summary>
+    /// <summary>Whether the loop has been told to stop, or has ended.</summary>
     public bool IsStopping => _isStopping;
 
-    /// <summary>Whether its thread runs.</summary>
+    /// <summary>Whether the loop's own thread is running.</summary>
     public bool IsStarted => _thread.IsAlive;
 
     /// <summary>Starts the loop's thread.</summary>
@@ -185,7 +185,10 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
         return isTaken;
     }
 
-    /// <summary>Runs once, because this thread keeps the loop for good. The body must end even if a turn fails during a stop.</summary>
+    /// <summary>
+    /// Ends the body, even if a turn has failed during a stop. It runs only once, because the calling thread never releases its ownership
+    /// of the loop.
+    /// </summary>
     private void End(Exception? failure)
     {
         _isStopping = true;

@@ -21,7 +21,8 @@ internal sealed class Heap(bool isTrimmed, Guard guard)
     public void Released(long bytes) => Interlocked.Add(ref _released, bytes);
 
     /// <summary>
-    /// Records garbage that a peer can create again at once. If it is large, the collection starts now instead of at the next check.
+    /// Records garbage that a peer has caused, and can cause again immediately. If the amount is large, a collection starts now instead of
+    /// at the next check.
     /// </summary>
     public void ReleasedByPeer(long bytes)
     {

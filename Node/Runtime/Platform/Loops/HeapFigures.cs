@@ -15,10 +15,10 @@ internal readonly record struct HeapFigures
     /// <summary>The bytes that the heap has committed.</summary>
     public long Committed { get; init; }
 
-    /// <summary>Everything that was allocated since the start of the process.</summary>
+    /// <summary>The total bytes allocated since the start of the process.</summary>
     public long Allocated { get; init; }
 
-    /// <summary>Everything that was reported as released since the start of the process.</summary>
+    /// <summary>The total bytes reported as released since the start of the process.</summary>
     public long Released { get; init; }
 
     /// <summary>The processor time of the process.</summary>

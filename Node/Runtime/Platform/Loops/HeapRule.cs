@@ -7,8 +7,8 @@ namespace Wetware.Host.Platform.Loops;
 internal sealed class HeapRule
 {
     /// <summary>
-    /// Bytes of garbage that trigger a full collection. It is above the collector's own budget for young objects, up to 16 MiB, which must
-    /// not trigger one.
+    /// The bytes of garbage that trigger a full collection. This is above the garbage collector's own budget for young objects (up to 16
+    /// MiB), so that short-lived garbage alone triggers no full collection.
     /// </summary>
     public const long GarbageBytesMax = 24L << 20;
 
@@ -21,7 +21,9 @@ internal sealed class HeapRule
     /// <summary>A busy process is compacted once its free memory and garbage exceed both this many bytes and its live bytes.</summary>
     public const long SpareBytesBusy = 40L << 20;
 
-    /// <summary>Bytes of the largest heap that is compacted. All threads are paused for some tens of milliseconds.</summary>
+    /// <summary>
+    /// A heap is normally compacted only up to this many bytes. At this size, all threads are paused for some tens of milliseconds.
+    /// </summary>
     public const long CompactedBytesMax = 128L << 20;
 
     /// <summary>
@@ -31,23 +33,27 @@ internal sealed class HeapRule
     public const long CompactedQuietBytesMax = 512L << 20;
 
     /// <summary>
-    /// The fewest looks between two compactions of a busy process, so that the pauses take less than a hundredth of its time.
+    /// The minimum number of samples (looks) between two compactions of a busy process, so that the pauses take less than a hundredth of
+    /// its time.
     /// </summary>
     public const int LooksBetween = 20;
 
-    /// <summary>Bytes that a quiet process allocates at most between two looks.</summary>
+    /// <summary>A process counts as quiet only if it allocates at most this many bytes between two samples.</summary>
     public const long QuietBytes = 1L << 20;
 
     /// <summary>The number of looks for which a process must be quiet before it is compacted.</summary>
     public const int QuietLooks = 8;
 
     /// <summary>
-    /// The looks after a large change at which a large heap is collected again. The last collection may have begun while the memory of
-    /// that change was still in use. No figure shows that, and an idle process would keep the memory for good.
+    /// A large heap is collected again this many samples after a large change. The last collection may have begun while the memory of that
+    /// change was still in use. No statistic of the collector reveals such garbage, and an idle process would keep the memory for good.
     /// </summary>
     private static readonly long[] s_rechecks = [16, 64, 256];
 
-    /// <summary>The most processor time of a quiet process between two looks. Most commands allocate nothing.</summary>
+    /// <summary>
+    /// A process counts as quiet only if it uses at most this much processor time between two samples. Allocations alone do not show load,
+    /// because most commands allocate nothing.
+    /// </summary>
     private static readonly TimeSpan s_quietTime = TimeSpan.FromMilliseconds(40);
 
     private HeapFigures _before;

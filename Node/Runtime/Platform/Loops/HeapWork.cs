@@ -1,6 +1,6 @@
 namespace Wetware.Host.Platform.Loops;
 
-/// <summary>What a heap needs.</summary>
+/// <summary>The kind of garbage collection that the heap needs.</summary>
 internal enum HeapWork
 {
     None,

@@ -18,7 +18,8 @@ internal interface ILoopBody<T>
 
     /// <summary>Runs one turn.</summary>
     /// <param name="arrived">
-    /// The events in the order of their arrival. Valid during the call. If it throws, those that it has left go to <see cref="End"/>.
+    /// The events in the order of their arrival. Valid during the call. If this method throws, the events that remain in the list go to
+    /// <see cref="End"/>.
     /// </param>
     /// <param name="isTick">Whether a tick is due in this turn.</param>
     void Turn(List<T> arrived, bool isTick);

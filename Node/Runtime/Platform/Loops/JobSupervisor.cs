@@ -11,7 +11,10 @@ namespace Wetware.Host.Platform.Loops;
 /// </summary>
 internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
 {
-    /// <summary>Rounds in a row that may fail for an expected reason, such as an election, before that is a condition.</summary>
+    /// <summary>
+    /// The number of consecutive rounds of a job that may fail for an expected reason, such as an election, before a health condition is
+    /// reported.
+    /// </summary>
     private const int FailedRoundsMax = 10;
 
     private readonly ConcurrentDictionary<string, HealthCondition> _failed = new(StringComparer.Ordinal);
@@ -36,7 +39,7 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
     /// <summary>The jobs that have died, or keep failing.</summary>
     public IEnumerable<HealthCondition> Conditions => _failed.Values;
 
-    /// <summary>Watches a job. The node continues without one that has died.</summary>
+    /// <summary>Watches a job. If the job fails, the node keeps running without it.</summary>
     /// <param name="name">The job's name.</param>
     /// <param name="job">The running job.</param>
     /// <param name="stop">

@@ -14,7 +14,7 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
     private readonly Dictionary<TKey, Waiters> _keys = [];
     private volatile bool _hasWaiters;
 
-    /// <summary>Takes no lock, so that a hot path can ask before it wakes.</summary>
+    /// <summary>Whether any caller is waiting. Takes no lock, so that a hot path can check it before calling <c>Wake</c>.</summary>
     public bool HasWaiters => _hasWaiters;
 
     /// <summary>Adds a waiter, which must be passed to <see cref="WaitAsync"/>.</summary>
@@ -63,7 +63,9 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
 
     /// <summary>Wakes the waiters of a key whose conditions hold.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="available">If each waiter takes one item, their number. Then only one waiter wakes for each new item.</param>
+    /// <param name="available">
+    /// The number of available items, if each waiter takes one. Only one waiter then wakes for each new item. Null for no limit.
+    /// </param>
     public void Wake(TKey key, ulong? available = null)
     {
         lock (_gate)

@@ -55,7 +55,7 @@ internal sealed unsafe partial class Wakeup : IDisposable
         }
     }
 
-    // The semaphore has no resources besides its memory.
+    // Disposes the event, if one is used. The POSIX semaphore needs no cleanup, because it has no resources besides its memory.
     public void Dispose() => _event?.Dispose();
 
     [LibraryImport("libc", EntryPoint = "sem_init")]

@@ -18,7 +18,7 @@ namespace Wetware.Host.Platform.Net;
 /// Creates the bootstrap capability of a connection. It calls back after a login, with whether the peer is a node of the cluster.
 /// </param>
 /// <param name="peers">Is charged for what connections hold.</param>
-/// <param name="heap">Learns of garbage.</param>
+/// <param name="heap">Is notified of released memory, so that it can start a collection.</param>
 /// <param name="logger">Logs why connections end.</param>
 /// <param name="time">The clock of the node.</param>
 internal sealed class ConnectionServer(
@@ -89,10 +89,11 @@ internal sealed class ConnectionServer(
         }
     }
 
-    /// <summary>Waits while the process has too few file descriptors. New connections wait in the system until then.</summary>
+    /// <summary>Waits while the process has too few file descriptors. New connections wait in the listen backlog until then.</summary>
     private async Task UntilDescriptorsAsync(CancellationToken stop)
     {
-        // The node's own libraries may use all descriptors up to the reserve. So the first few connections may take half of the reserve.
+        // With a low limit, loaded libraries alone may use every descriptor outside the reserve. So the first few connections may take up
+        // to half of the reserve; otherwise none could be accepted.
         while (Descriptors.AreScarce(Descriptors.Reserve / (Open < Descriptors.Reserve / 4 ? 2 : 1)))
         {
             if (_shortages.TryTake(out _))

@@ -6,7 +6,7 @@ namespace Wetware.Host.Platform.Net;
 
 /// <summary>
 /// Tracks how close this process is to its limit of file descriptors. Without free ones, a process cannot open the next file of its log,
-/// connect to a peer or load a library, and fails. So connections from outside must leave some.
+/// connect to a peer or load a library, and fails. So some descriptors are reserved, and incoming connections cannot use them.
 /// </summary>
 internal static partial class Descriptors
 {
@@ -42,7 +42,10 @@ internal static partial class Descriptors
         }
     }
 
-    /// <summary>The retry policy of a listener. The system does not announce that a descriptor has become free.</summary>
+    /// <summary>
+    /// The retry policy of a listener that is short of descriptors. It must poll, because the system does not signal when a descriptor
+    /// becomes free.
+    /// </summary>
     public static Retry NewRetry() => new(TimeSpan.FromMilliseconds(100));
 
     private static int ReadMax()

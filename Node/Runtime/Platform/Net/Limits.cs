@@ -3,18 +3,20 @@ namespace Wetware.Host.Platform.Net;
 /// <summary>The limits of connections, each with its unit and its reason.</summary>
 internal static class Limits
 {
-    /// <summary>Accepted connections. Each takes a socket, some work of a thread, and buffers. Further ones are closed.</summary>
+    /// <summary>
+    /// The maximum number of accepted connections. Each takes a socket, some work of a thread, and buffers. Further ones are closed.
+    /// </summary>
     public const int ConnectionsMax = 4_096;
 
     /// <summary>
-    /// Connections without a login: a quarter of all, so that the rest is left for members and clients that are logged in. At this limit
-    /// the oldest one is closed.
+    /// The maximum number of connections without a login: a quarter of all, so that the rest is left for members and clients that are
+    /// logged in. At this limit the oldest one is closed.
     /// </summary>
     public const int StrangersMax = 1_024;
 
     /// <summary>
-    /// Connections of clients (peers that are not nodes). Three eighths of all connections are left for nodes and for connections without a
-    /// login. Further client connections are closed.
+    /// The maximum number of connections of clients (peers that are not nodes). Three eighths of all connections are left for nodes and for
+    /// connections without a login. Further client connections are closed.
     /// </summary>
     public const int ClientsMax = 2_560;
 
@@ -30,23 +32,23 @@ internal static class Limits
     public const long PeerBytesMax = Rpc.Limits.FrameBytesMax + (16L << 20);
 
     /// <summary>
-    /// Memory of messages that wait for a peer that does not read, in bytes. Its further calls wait. At twice this size, which one of the
-    /// largest messages does not reach, the connection is closed.
+    /// The maximum bytes of queued messages for a peer that does not read. Above this, the peer's further calls wait. At twice this size,
+    /// which is more than the largest single message, the connection is closed.
     /// </summary>
     public const long SendQueueBytesMax = 48L << 20;
 
     /// <summary>
-    /// Connections without a login from one address, or from one IPv6 network (/64): many clients can share one. At this limit its oldest
-    /// one is closed.
+    /// The maximum number of connections without a login from one address or IPv6 network (/64). It is high, because many clients can share
+    /// an address. At the limit, the oldest of these connections is closed.
     /// </summary>
     public const int StrangersPerAddressMax = 256;
 
-    /// <summary>Connections of one peer: programs may open several. One more is closed.</summary>
+    /// <summary>The maximum number of connections of one peer, whose programs may open several. Further connections are closed.</summary>
     public const int ConnectionsPerPeerMax = 256;
 
     /// <summary>
-    /// Seconds for a handshake. A connection that takes longer is closed. This is long enough for many nodes that start together on a slow
-    /// host, and short enough that silent connections do not accumulate.
+    /// The timeout of a handshake, in seconds. A connection that takes longer is closed. This is long enough for many nodes that start
+    /// together on a slow host, and short enough that silent connections do not accumulate.
     /// </summary>
     public const int HandshakeSecondsMax = 15;
 
@@ -57,7 +59,8 @@ internal static class Limits
     public const int StrangerSecondsScarce = 1;
 
     /// <summary>
-    /// Seconds from the handshake to a login. A connection without a login takes a thread and a descriptor for nothing, so it is closed.
+    /// The maximum time from the handshake to a login, in seconds. A connection without a login takes a thread and a descriptor for
+    /// nothing, so it is closed.
     /// </summary>
     public const int LoginSecondsMax = 15;
 
@@ -73,12 +76,14 @@ internal static class Limits
     /// </summary>
     public const int DescriptorsReservedMin = 32;
 
-    /// <summary>Descriptors that are reserved at most, if the process has a high limit.</summary>
+    /// <summary>
+    /// The maximum number of file descriptors that are reserved for the node itself, however high the process's limit is.
+    /// </summary>
     public const int DescriptorsReservedMax = 256;
 
     /// <summary>
-    /// Calls per second from one client that fail or pile up. This many cost a few percent of a processor. Beyond this rate, the node
-    /// pauses the connection.
+    /// The maximum rate, per second, of one client's calls that fail or pile up unanswered. This many cost a few percent of a processor.
+    /// Beyond this rate, the node pauses the connection.
     /// </summary>
     public const int WastedCallsPerSecondMax = 2_000;
 }

@@ -10,7 +10,7 @@ namespace Wetware.Host.Platform.Net;
 /// </summary>
 internal sealed class ListenerPair : IDisposable
 {
-    /// <summary>The number of attempts to find a port that is free for both. After the last one, the node does not start.</summary>
+    /// <summary>The number of attempts to find a port that is free for both TCP and UDP. If all fail, the node does not start.</summary>
     private const int ChoicesMax = 1_000;
 
     private Socket? _datagrams;
@@ -25,7 +25,8 @@ internal sealed class ListenerPair : IDisposable
     public RpcListener Connections { get; }
 
     /// <summary>
-    /// Binds both. With port 0, the system chooses a port for connections. If that port is in use for datagrams, another one is requested.
+    /// Binds the listener and the datagram socket. With port 0, the system chooses a port for connections. If that port is in use for
+    /// datagrams, another one is requested.
     /// </summary>
     /// <param name="network">The network of the node.</param>
     /// <param name="name">The address as the user wrote it.</param>
@@ -49,7 +50,8 @@ internal sealed class ListenerPair : IDisposable
             catch (SocketException failure)
             {
                 connections.Dispose();
-                // Windows hands out ports in order, and denies hundreds in a row that are reserved for UDP alone.
+                // Windows assigns TCP ports sequentially, and hundreds of consecutive ports can be reserved for UDP only. Binding the
+                // datagram socket to one of them fails with AccessDenied, so another port is tried.
                 var isReserved = OperatingSystem.IsWindows() && failure.SocketErrorCode == SocketError.AccessDenied;
                 var mayRetry =
                     (isReserved || failure.SocketErrorCode == SocketError.AddressAlreadyInUse) && endPoint is IPEndPoint { Port: 0 };

@@ -7,7 +7,8 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Host.Platform.Net;
 
 /// <summary>
-/// Determines the addresses that a listener announces: its own one, or those of the host if it listens on all of them.
+/// Determines the addresses that a listener announces: the address that it is bound to, or all addresses of the host if it is bound to a
+/// wildcard.
 /// </summary>
 internal static class LocalAddresses
 {
@@ -21,7 +22,8 @@ internal static class LocalAddresses
         var all = machine.ListInterfaces();
         var addresses = AddressesOf(all.Where(static network => network.OperationalStatus == OperationalStatus.Up));
 
-        // A node can start before its link is up. Linux has the address by then, and takes local connections to it.
+        // A node can start before its network interface is up. Linux has already assigned the address and accepts local connections to it,
+        // so include the interfaces that are down.
         if (OperatingSystem.IsLinux() && addresses.All(IPAddress.IsLoopback))
         {
             addresses = AddressesOf(all);

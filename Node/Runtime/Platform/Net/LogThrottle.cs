@@ -3,8 +3,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Host.Platform.Net;
 
 /// <summary>
-/// Limits how often an event is logged that other hosts can cause: a few lines at once, then one from time to time, with the number of
-/// those that were omitted. Safe for concurrent use.
+/// Rate-limits the log lines for an event that other hosts can cause. It allows a short burst, and then one line per interval, with the
+/// number of omitted lines. Safe for concurrent use.
 /// </summary>
 /// <param name="linesAtOnce">The number of lines that can be logged at once.</param>
 /// <param name="secondsEach">The time until another line is allowed.</param>

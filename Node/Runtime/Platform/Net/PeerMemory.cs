@@ -4,7 +4,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Platform.Net;
 
-/// <summary>The memory that peers can make a node hold. Beyond it, the peer that takes the most loses its largest connection.</summary>
+/// <summary>
+/// Limits the memory that peers can make a node hold. Above the limit, the largest connection of the peer that uses the most memory is
+/// closed.
+/// </summary>
 internal sealed class PeerMemory(MemoryBudget budget)
 {
     /// <summary>The quota that all connections share.</summary>

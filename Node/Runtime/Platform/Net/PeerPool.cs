@@ -46,7 +46,7 @@ internal sealed class PeerPool : IAsyncDisposable
     public Reservations Reservations { get; } = new();
 
     /// <summary>
-    /// Raised with the address at which another node answered than the expected one. That node may have lost its disk, and not know its
+    /// Raised with the address at which a node with an unexpected peer id has answered. That node may have lost its disk, and not know its
     /// cluster.
     /// </summary>
     public event Action<Multiaddr>? WhenOther;
@@ -85,8 +85,8 @@ internal sealed class PeerPool : IAsyncDisposable
         }
     }
 
-    /// <summary>Checks whether a peer can be reached at these addresses, even if there is a connection to another one.</summary>
-    /// <exception cref="WetwareException">It cannot.</exception>
+    /// <summary>Checks whether a peer can be reached at these addresses, even if it is already connected through another address.</summary>
+    /// <exception cref="WetwareException">The peer cannot be reached there.</exception>
     public async Task TryAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses)
     {
         if (Find(peer) is not { } living || !addresses.Contains(living.Address))
@@ -164,7 +164,7 @@ internal sealed class PeerPool : IAsyncDisposable
 
     public static bool IsDialled(Multiaddr address) => address.TrySplitCircuit(out _) || Endpoints.ToEndPoint(address) is not null;
 
-    /// <summary>The addresses of a peer through other nodes to which this one is connected.</summary>
+    /// <summary>Returns relay addresses for a peer, which lead through the nodes that this node is connected to.</summary>
     public IEnumerable<Multiaddr> Relayed(PeerId peer) =>
         _slots
             .Where(slot => slot.Key != peer && slot.Value.Living is { IsRelayed: false })

@@ -10,7 +10,7 @@ namespace Wetware.Host.Platform.Net;
 /// </summary>
 internal sealed class ResolvedNames(NodeNetwork network, TimeProvider clock)
 {
-    /// <summary>The number of cached names. Then the cache is cleared. A cluster has a few names per node.</summary>
+    /// <summary>The maximum number of cached names. At this limit, the cache is cleared. A cluster has a few names per node.</summary>
     private const int NamesMax = 4_096;
 
     /// <summary>The age at which a name is resolved again in the background.</summary>

@@ -17,7 +17,7 @@ internal sealed class Tarpit(TimeProvider clock)
     public const int FailuresAtOnce = 64;
     public const int FailuresPerSecond = 10;
 
-    /// <summary>Addresses that are remembered. Beyond it, new ones are not, until others have recovered.</summary>
+    /// <summary>The maximum number of tracked addresses. At the limit, new addresses are not tracked until others have recovered.</summary>
     public const int AddressesMax = 1_024;
 
     /// <summary>

@@ -11,7 +11,9 @@ internal static class TcpUserTimeout
     // TCP_USER_TIMEOUT of tcp(7).
     private const int Option = 18;
 
-    /// <summary>The timeout. It also cuts keep-alive probing short, so it equals the time that the probes take.</summary>
+    /// <summary>
+    /// The timeout. TCP_USER_TIMEOUT also overrides the keep-alive timeout, so this value equals the total time of the keep-alive probes.
+    /// </summary>
     private const int Milliseconds = 30_000;
 
     public static void Set(Socket socket)
@@ -25,7 +27,7 @@ internal static class TcpUserTimeout
         }
         catch (SocketException)
         {
-            // An emulator can lack the option.
+            // Ignore the failure: an emulator may not support this socket option.
         }
     }
 }

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Wetware.Host.Platform.Net;
 
-/// <summary>A connection without a login. Waiting for it has a time limit.</summary>
+/// <summary>A connection that has not logged in yet. Its handshake and its login each have a time limit.</summary>
 /// <param name="remote">The address that it comes from; <see cref="IPAddress.None"/> for a Unix socket.</param>
 /// <param name="clock">The clock for the time limits.</param>
 /// <param name="stop">Ends the waiting too.</param>
@@ -36,7 +36,7 @@ internal sealed class UnauthenticatedConnection(IPAddress remote, TimeProvider c
         }
         catch (ObjectDisposedException)
         {
-            // It has just logged in or ended.
+            // The connection has just logged in or ended, so there is no wait to cancel.
         }
     }
 

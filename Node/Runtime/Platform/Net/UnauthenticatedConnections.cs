@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Host.Platform.Net;
 
 /// <summary>
-/// The connections that have not logged in yet. Each address has a share of them, and all together leave room for those that are logged in.
-/// At a limit the oldest connection is closed, so that silent connections lock out no client. Safe for concurrent use.
+/// The connections that have not logged in yet. Their number is limited per address and in total, to leave room for connections that are
+/// logged in. At a limit the oldest connection is closed, so that silent connections lock out no client. Safe for concurrent use.
 /// </summary>
 /// <param name="perAddressMax">The most connections from one address.</param>
 /// <param name="max">The most connections.</param>

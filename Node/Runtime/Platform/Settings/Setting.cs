@@ -39,10 +39,10 @@ internal sealed class Setting
 
     public string Help => _attribute.Help;
 
-    /// <summary>Shorter flags.</summary>
+    /// <summary>Short aliases of the command-line flag.</summary>
     public IReadOnlyList<string> Aliases => _attribute.Aliases;
 
-    /// <summary>The meaning of the flag without a value; null if it requires one.</summary>
+    /// <summary>The value that the flag implies when it is given without one; null if a value is required.</summary>
     public string? Bare => _attribute.Bare;
 
     /// <summary>The placeholder for the value in help texts.</summary>
@@ -73,7 +73,7 @@ internal sealed class Setting
     public static IReadOnlyList<Setting> Of([DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] Type options) =>
         [.. Find(options, [])];
 
-    /// <summary>The settings of one nested record, which are found faster than all.</summary>
+    /// <summary>The settings of one nested options record. This is faster than listing all settings.</summary>
     public static IReadOnlyList<Setting> Of(PropertyInfo nested) =>
         [.. Find(nested.GetCustomAttribute<SettingsAttribute>()!.Record, [nested])];
 

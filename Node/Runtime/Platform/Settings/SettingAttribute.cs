@@ -22,6 +22,6 @@ internal sealed class SettingAttribute(string help, params string[] aliases) : A
     /// <summary>The largest value as text; null for no limit.</summary>
     public string? Max { get; init; }
 
-    /// <summary>The meaning of a list's flag without a value; null if it requires one.</summary>
+    /// <summary>For a list: the value that the flag implies when it is given without one; null if a value is required.</summary>
     public string? Bare { get; init; }
 }

@@ -17,7 +17,10 @@ internal sealed class DataFolder : IDisposable
 {
     private const string LockName = "lock";
 
-    /// <summary>More gossip sequence numbers than one run of a node can use, including those for the messages of topics.</summary>
+    /// <summary>
+    /// If the clock was set back, this run's gossip sequence numbers start this far after the start of the last run's. That is more than
+    /// one run can use, including the numbers for topic messages.
+    /// </summary>
     private const ulong SequenceStride = 1UL << 32;
 
     private readonly FileStream _lock;
@@ -40,7 +43,7 @@ internal sealed class DataFolder : IDisposable
         _created = created;
     }
 
-    /// <summary>Absolute.</summary>
+    /// <summary>The absolute path of the folder.</summary>
     public string FullPath { get; }
 
     /// <summary>Why the file system has not locked the folder; null if it has.</summary>
@@ -61,7 +64,7 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Whether a node ran with this folder before.</summary>
     public bool WasUsed => _before.Contains(LogFolder);
 
-    /// <summary>Whether the node has saved the cluster's policy, or that there is none.</summary>
+    /// <summary>Whether the node has saved the cluster's policy, or has recorded that the cluster has no policy.</summary>
     public bool HasPolicy => File.Exists(PolicyFile);
 
     public bool HasRevocations => File.Exists(RevocationsFile);
@@ -94,7 +97,7 @@ internal sealed class DataFolder : IDisposable
                 absent.Add(above);
             }
 
-            // The base library's messages for these cases are misleading.
+            // Report these cases explicitly, because .NET's own error messages for them are misleading.
             if (File.Exists(above))
             {
                 throw new StorageException($"data folder {full}: {above} is a file, not a folder; choose another with --data");
@@ -206,7 +209,7 @@ internal sealed class DataFolder : IDisposable
         return next;
     }
 
-    /// <summary>Saves the number. On a full disk, it replaces the old one in its place, which needs no space.</summary>
+    /// <summary>Saves the gossip sequence number. On a full disk, the file is overwritten in place, which needs no free space.</summary>
     private void SaveSequence(string number)
     {
         try
@@ -331,7 +334,7 @@ internal sealed class DataFolder : IDisposable
             PrivateFile.Write(RevocationsFile, string.Join('\n', revocations.Select(static one => Convert.ToBase64String(one.Span))))
         );
 
-    /// <summary>Makes <see cref="Dispose"/> remove the log. Only for a log that contains nothing of a client.</summary>
+    /// <summary>Makes <see cref="Dispose"/> remove the log. Only for a log that contains no client data.</summary>
     public void ForgetLog() => _forgetsLog = true;
 
     /// <summary>
@@ -383,7 +386,7 @@ internal sealed class DataFolder : IDisposable
         _lock.Dispose();
         if (_forgetsNew)
         {
-            // Removed last, so that no other process can open the folder in the meantime.
+            // The lock file is removed last, so that no other process can open the folder in the meantime.
             Remove(new[] { Path.Combine(FullPath, LockName) }.Where(file => !_before.Contains(file)), isWhole: true);
             Remove(_created, isWhole: false);
         }

@@ -6,13 +6,17 @@ namespace Wetware.Host.Platform.Storage;
 
 /// <summary>
 /// Tells a new data folder from one that has lost its log. A folder is new if it has none of the files that a running node writes. A first
-/// start can be interrupted after it has written some, so the empty file <c>new</c> exists from its beginning until the node is a member.
+/// start can be interrupted after it has written some of them, so an empty marker file, <c>new</c>, exists from the beginning of the first
+/// start until the node is a member.
 /// </summary>
 internal sealed class FolderHistory
 {
     private const string FileName = "new";
 
-    /// <summary>The key, its certificate, the lock and a list of peers can exist before a first start, so they prove nothing.</summary>
+    /// <summary>
+    /// The files that prove that a node has run here. The key, its certificate, the lock and the list of peers are not included, because
+    /// they can exist before a first start.
+    /// </summary>
     private static readonly string[] s_traces = ["sequence", "alone", "policy", "revocations", "security", "superseded"];
 
     private readonly string _folder;
@@ -51,7 +55,8 @@ internal sealed class FolderHistory
                 history.MarkNew();
                 if (folder.WasUsed)
                 {
-                    // Keep the marker after a failed start, which leaves its empty log behind if the log folder existed before.
+                    // If the log folder already existed, a failed start leaves an empty log in it. Keep the marker too, so that the folder
+                    // still counts as new.
                     folder.Keep(history.Marker);
                 }
             }

@@ -13,7 +13,7 @@ internal sealed class SmallFile(DataFolder folder, string name)
     {
         try
         {
-            // Unlike File.Exists, this tells a missing file from one that cannot be looked at.
+            // Unlike File.Exists, this distinguishes a missing file from an inaccessible one.
             return new FileInfo(FullPath).Attributes == (FileAttributes)(-1) ? null : File.ReadAllBytes(FullPath);
         }
         catch (FileNotFoundException)
@@ -22,7 +22,7 @@ internal sealed class SmallFile(DataFolder folder, string name)
         }
     }
 
-    /// <summary>Returns null if no file can be seen there.</summary>
+    /// <summary>Reads the file as UTF-8. Returns null if the file does not exist, or its existence cannot be checked.</summary>
     public string? ReadText() => File.Exists(FullPath) ? File.ReadAllText(FullPath, Encoding.UTF8) : null;
 
     /// <summary>Replaces the file, atomically and durably.</summary>
