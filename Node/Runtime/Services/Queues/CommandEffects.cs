@@ -72,8 +72,8 @@ internal static class CommandEffects
     }
 
     /// <summary>
-    /// Whether a put must pass on a full disk: the keys with which groups are moved and backed up, and the position of an existing
-    /// reader, which must advance so that its messages can be removed.
+    /// Whether a put must be accepted even on a full disk. This applies to the keys with which groups are moved and backed up, and the
+    /// position of an existing reader, which must advance so that its messages can be removed.
     /// </summary>
     private static bool IsBookkeeping(Wire.Operation.Put.Reader put, Wire.Command.Reader transaction)
     {

@@ -123,7 +123,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         {
             var id = QueueIdCodec.Decode(entry.Value.Span);
             var key = keys.Key(entry.Key);
-            // Asked again, because the queue in the first group may have been deleted before the key was written.
+            // Check the first group again: its queue may have been deleted, and the name reused in another group, since the first check.
             isFirst = isFirst && await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
             if (!isFirst && await ExistsAsync(QueueQuery.Stats(id), stop).ConfigureAwait(false))
             {
@@ -182,8 +182,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         }
     }
 
-    /// <summary>Checks a command for the first group that names a queue for dead letters.</summary>
-    /// <exception cref="WetwareException">It would create a queue whose dead letters cannot move.</exception>
+    /// <summary>Checks a command that creates a queue with a dead-letter queue in the first group.</summary>
+    /// <exception cref="WetwareException">It would create a queue whose dead-letter queue is in another group.</exception>
     public async Task RequireDeadLettersInFirstAsync(CheckedCommand create, CancellationToken stop)
     {
         if (await FindAsync(create.Opened!, stop).ConfigureAwait(false) is null)
@@ -192,8 +192,11 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         }
     }
 
-    /// <summary>Checks the deletion of a queue outside the first group. A new one with its name could be in another group.</summary>
-    /// <exception cref="WetwareException">It takes the dead letters of another queue.</exception>
+    /// <summary>
+    /// Refuses to delete a dead-letter queue outside the first group while other queues use it. If it were created again, it could land in
+    /// another group, which their dead letters cannot reach.
+    /// </summary>
+    /// <exception cref="WetwareException">The queue is the dead-letter queue of another queue.</exception>
     public async Task RequireNoDeadLettersForAsync(string name, GroupId group, CancellationToken stop)
     {
         var all = (await queues.AskAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false)).Queues;
@@ -207,8 +210,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
     }
 
     /// <summary>
-    /// Whether following the dead-letter settings from a queue leads back to it. Without an exception for such a cycle, none of its queues
-    /// could be deleted.
+    /// Whether following the dead-letter settings from a queue leads back to it. Queues in such a cycle may be deleted although they are in
+    /// use; otherwise none of them ever could be.
     /// </summary>
     private static bool IsInCircle(string name, IReadOnlyList<QueueInfo> all)
     {

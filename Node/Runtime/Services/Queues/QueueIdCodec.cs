@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>The group and the number of a queue, in the value of a key.</summary>
+/// <summary>Encodes a queue's group and number as the value of a key, and decodes them.</summary>
 internal static class QueueIdCodec
 {
     public static byte[] Encode(QueueId queue)

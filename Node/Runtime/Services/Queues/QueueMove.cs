@@ -8,10 +8,10 @@ namespace Wetware.Host.Services.Queues;
 
 /// <summary>
 /// Records that a split of a Raft group has moved a queue to another group. It is stored as a key in group 1. Clients and deliveries
-/// between groups that still use the queue's former id follow it. Invariant: the new group has a higher number, so moves form no circle.
+/// between groups that still use the queue's former id follow it. Invariant: the new group has a higher number, so moves form no cycle.
 /// </summary>
-/// <param name="From">The queue before.</param>
-/// <param name="To">The queue afterwards.</param>
+/// <param name="From">The queue's id before the move.</param>
+/// <param name="To">The queue's id after the move.</param>
 /// <param name="Name">Its name.</param>
 internal sealed record QueueMove(QueueId From, QueueId To, string Name)
 {

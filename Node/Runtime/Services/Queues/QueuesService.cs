@@ -32,7 +32,9 @@ internal sealed class QueuesService(
     private readonly DeadLetterWarnings _warnings = new(queues, logger);
     private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
 
-    /// <summary>Returns whether an account uses the idempotency keys of <see cref="IdempotencyKeys.Anonymous"/>.</summary>
+    /// <summary>
+    /// Returns whether an account shares its idempotency keys with other accounts, under <see cref="IdempotencyKeys.Anonymous"/>.
+    /// </summary>
     public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
 
     public string Name => ServiceNames.Queues;

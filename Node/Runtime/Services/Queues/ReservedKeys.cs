@@ -28,7 +28,7 @@ public sealed class ReservedKeys
         _read = read;
     }
 
-    /// <summary>The whole key, for an operation.</summary>
+    /// <summary>Returns the full key for a name, including the service's prefix.</summary>
     public byte[] Key(string name) => Encoding.UTF8.GetBytes(_start + name);
 
     /// <summary>Returns a key with its value; null if it does not exist.</summary>

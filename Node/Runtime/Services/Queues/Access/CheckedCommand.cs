@@ -3,19 +3,19 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Access;
 
 /// <summary>A queue command that has passed the check of a session's rights.</summary>
-/// <param name="Bytes">The command, with the account if it creates something.</param>
+/// <param name="Bytes">The command, with the session's account added if the command creates something.</param>
 internal readonly record struct CheckedCommand(ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>Whether it is a lease, whose reply can be large.</summary>
     public bool IsLease { get; init; }
 
-    /// <summary>The name of the queue that it opens; null if it does something else.</summary>
+    /// <summary>The name of the queue that the command opens or creates; null for other commands.</summary>
     public string? Opened { get; init; }
 
-    /// <summary>The queue for the dead letters of that queue; empty if there is none.</summary>
+    /// <summary>The name of the opened queue's dead-letter queue; empty if it has none.</summary>
     public string DeadLetters { get; init; } = "";
 
-    /// <summary>The queue that it deletes; null if it does something else.</summary>
+    /// <summary>The queue that the command deletes; null for other commands.</summary>
     public QueueId? Deleted { get; init; }
 
     /// <summary>The queues of other groups to which it publishes; null unless it is a transaction across groups.</summary>

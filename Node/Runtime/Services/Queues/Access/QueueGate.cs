@@ -84,7 +84,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         return read;
     }
 
-    /// <summary>Remembers an opened queue, so that later commands need no lookup, and keep their order.</summary>
+    /// <summary>Caches the name of an opened queue. Later commands then need no asynchronous lookup, which could reorder them.</summary>
     public void Learn(string name, GroupId group, ReadOnlyMemory<byte> answer)
     {
         if (QueueCodec.DecodeReply(answer) is { Status: QueueStatus.Ok } reply)
@@ -112,7 +112,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         }
         else if (!IsKnown(name))
         {
-            // Name no action in the error: any right to the queue would do, and the client may not need the one to consume.
+            // The error names no specific right, because any right to the queue would be enough, and the client may not need the right to
+            // consume.
             throw rights.Denied($"{ServiceNames.Queues}={name}");
         }
     }
@@ -167,7 +168,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             || await placed.ExistsAsync(name).ConfigureAwait(false)
         );
 
-    /// <summary>Whether the session may know that the queue exists, because it can do something with it.</summary>
+    /// <summary>Whether the session may know that the queue exists, which requires at least one right to the queue.</summary>
     public bool IsKnown(string name) =>
         !name.StartsWith(GrantText.Reserved, StringComparison.Ordinal)
         && s_actions.Any(action => rights.Allows(ServiceNames.Queues, action, name));
@@ -191,14 +192,17 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <exception cref="WetwareException">The session cannot consume them.</exception>
     public async ValueTask CheckAsync(QueueId queue) => Check(await NameAsync(queue).ConfigureAwait(false), GrantText.Consume);
 
-    /// <summary>An unknown number is refused: it could become that of a reserved queue before the command is applied.</summary>
+    /// <summary>
+    /// Returns the name of a queue. An unknown queue number is refused, because a reserved queue could get that number before the command
+    /// is applied.
+    /// </summary>
     public async ValueTask<string> NameAsync(QueueId queue) =>
         await NamesIn(queue.Group).FindAsync(queue).ConfigureAwait(false)
         ?? throw new WetwareException(FailureReason.NotFound, $"there is no queue {queue.Value}");
 
     private QueueNames NamesIn(GroupId group) => group == GroupInfo.First ? names : placed;
 
-    /// <summary>Checks the access to all keys with a prefix. A grant for one name does not include those that start with it.</summary>
+    /// <summary>Checks the access to all keys with a prefix. A grant for the exact key "a" does not cover the prefix "a".</summary>
     private void CheckPrefix(ReadOnlySpan<byte> prefix)
     {
         if (!_readsAllKeys)
@@ -332,7 +336,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             CheckKey(key.Span, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
             if (operation.Queue != 0)
             {
-                // A reader's keys name its queue, which keeps the queue out of automatic splits. That needs the right to consume it.
+                // The key operations of a queue reader name its queue, which excludes that queue from automatic splits of the group. Naming
+                // a queue therefore requires the right to consume it.
                 uses.Add((new QueueId(operation.Queue) { Group = group }, GrantText.Consume));
             }
         }
@@ -351,7 +356,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     }
 
     /// <summary>
-    /// Verifies the checksums and headers of a run of messages. Replicas would otherwise store a message that was damaged in transit.
+    /// Verifies the checksums and headers of a run (a batch of messages in the compact encoding). Replicas would otherwise store a message
+    /// that was damaged in transit.
     /// </summary>
     private static void CheckRun(Wire.Operation.Run.Reader wire)
     {

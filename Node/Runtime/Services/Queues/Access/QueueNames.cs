@@ -8,7 +8,7 @@ namespace Wetware.Host.Services.Queues.Access;
 /// </summary>
 internal sealed class QueueNames
 {
-    // Each call that names an unknown queue needs the list of all. So a flood of them must share it.
+    // Each call that names an unknown queue needs the list of all queues, so concurrent calls share one read.
     private readonly ReadCoalescer<IReadOnlyList<QueueInfo>> _queues;
     private readonly ReadCoalescer<Dictionary<QueueId, string>> _learnt;
     private volatile Dictionary<QueueId, string> _names = [];

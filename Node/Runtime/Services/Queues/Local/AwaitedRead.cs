@@ -9,8 +9,8 @@ namespace Wetware.Host.Services.Queues.Local;
 internal sealed class AwaitedRead
 {
     /// <summary>
-    /// How often to spin before blocking, because a read from the page cache takes less time than waking a thread. Linux needs no spins:
-    /// there, the machine does cached reads itself.
+    /// How many times to spin before blocking, because a read from the page cache takes less time than waking a thread. Linux needs no
+    /// spins: there, the machine does cached reads itself.
     /// </summary>
     private static readonly int s_spins = OperatingSystem.IsLinux() ? 0 : 50;
 
@@ -21,7 +21,7 @@ internal sealed class AwaitedRead
 
     public AwaitedRead() => _run = Run;
 
-    /// <summary>Whether the last read has not ended. Until it has, no other can begin.</summary>
+    /// <summary>Whether the last read is still in progress. No other read can begin until it ends.</summary>
     public bool IsReading => _isReading;
 
     /// <summary>Why the last read has failed; null if it has not.</summary>

@@ -18,8 +18,8 @@ internal sealed class DueTimer : IDisposable
     private static readonly TimeSpan s_waitMax = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// After a tick, the leader pauses for as long as that took, and at most this long. So a backlog leaves time to clients, and
-    /// slower followers keep up.
+    /// After a tick command, the leader pauses for as long as the command took, up to this limit. So a backlog of expirations leaves time
+    /// for clients, and slower followers keep up.
     /// </summary>
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromMilliseconds(20);
 
@@ -30,7 +30,10 @@ internal sealed class DueTimer : IDisposable
     private readonly ITimer _timer;
     private readonly byte[] _tick;
 
-    /// <summary>Guards changes of <see cref="_due"/>, <see cref="_set"/> and the timer, so that no thread misses the other's.</summary>
+    /// <summary>
+    /// Guards changes of <see cref="_due"/>, <see cref="_set"/> and the timer, so that the Raft loop and the timer's thread see each
+    /// other's changes.
+    /// </summary>
     private readonly Lock _lock = new();
 
     /// <summary>When the next lease or delay ends; 0 if there is none.</summary>
@@ -42,10 +45,10 @@ internal sealed class DueTimer : IDisposable
     /// <summary>The time for which the timer is set; 0 for none.</summary>
     private ulong _set;
 
-    /// <summary>The last term in which this node has sent a command.</summary>
+    /// <summary>The last term in which this node has committed a tick command.</summary>
     private Term _sentIn;
 
-    /// <summary>Whether a command is in flight. Guarded by the lock.</summary>
+    /// <summary>Whether a tick command is in flight. Guarded by the lock.</summary>
     private bool _isSending;
 
     public DueTimer(RaftLoop loop, RaftGroup group)
@@ -63,7 +66,8 @@ internal sealed class DueTimer : IDisposable
     /// <summary>Sets the timer after a command. Must be called on the Raft loop.</summary>
     public void Observe(QueueMachine machine)
     {
-        // Round the latest deadline to a whole number of periods, so that it does not change with each command.
+        // Even if nothing expires, a tick is due within two periods. That deadline is rounded to a multiple of the period, so that it does
+        // not change with each command.
         const ulong Period = Consensus.Proposals.DateKeeper.QuietMillisecondsMax;
         var due = Math.Min(machine.NextDue, ((machine.Clock / Period) + 2) * Period);
         Volatile.Write(ref _zero, machine.Clock - (ulong)_loop.Now);
@@ -129,7 +133,7 @@ internal sealed class DueTimer : IDisposable
         {
             if (status.IsLeader)
             {
-                // Mark the timer as not set: it may have fired during the command, which had no effect.
+                // Mark the timer as not set. It may have fired while the command was in flight, and that firing was ignored.
                 _isSending = false;
                 _set = 0;
             }

@@ -2,9 +2,9 @@ using Wetware.Queue;
 
 namespace Wetware.Host.Services.Queues.Local;
 
-/// <summary>Replaces the damaged payloads that queries meet.</summary>
+/// <summary>Repairs the damaged message payloads that queries encounter.</summary>
 internal interface IPayloadRepair
 {
-    /// <summary>Tries to replace one, and returns whether it has.</summary>
+    /// <summary>Tries to replace a damaged payload by an intact copy. Returns whether it succeeded.</summary>
     Task<bool> RepairForQueryAsync(ReplicaQueues replica, DamagedPayload damaged);
 }

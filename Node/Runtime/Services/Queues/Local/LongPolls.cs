@@ -37,7 +37,7 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, ReplicatedQueues s
         bool IsDue() => state.Current.HasIdleLane(queue);
     }
 
-    /// <summary>Waits until a queue has had a message at an offset, or is deleted.</summary>
+    /// <summary>Waits until a message has been published at an offset, or the queue is deleted.</summary>
     public Task<bool> AwaitOffsetAsync(QueueId queue, ulong offset, TimeSpan timeout, CancellationToken cancellationToken)
     {
         return _readers.WaitAsync(loop.CallAsync(group, () => _readers.Add(queue, HasArrived)), timeout, cancellationToken);

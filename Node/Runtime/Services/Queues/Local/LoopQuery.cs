@@ -5,7 +5,7 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Host.Services.Queues.Local;
 
-/// <summary>A query on its way to the Raft loop, which writes the answer to the caller's buffer. Reused.</summary>
+/// <summary>A query on its way to the Raft loop, which writes the answer to the caller's buffer. Instances are pooled.</summary>
 internal sealed class LoopQuery
 {
     /// <summary>

@@ -20,7 +20,7 @@ namespace Wetware.Host.Services.Queues.Local;
 /// <param name="parts">The files.</param>
 /// <param name="readers">The threads that read.</param>
 /// <param name="patience">How long the machine waits for the disk before it logs a warning.</param>
-/// <param name="logger">Learns when the disk is full or hangs.</param>
+/// <param name="logger">Logs that the disk is full or hangs.</param>
 internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan patience, ILogger logger) : IPayloadFiles
 {
     /// <summary>
@@ -48,10 +48,10 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
     private bool _isFull;
     private bool _isHung;
 
-    /// <summary>Learns why a file cannot be written, on any thread.</summary>
+    /// <summary>Called on any thread with the reason why a file cannot be written.</summary>
     public Action<string>? Failed { get; init; }
 
-    /// <summary>Options with which machines store their payloads beside a log.</summary>
+    /// <summary>Creates the options with which queue state machines store their payloads in files beside a log.</summary>
     public static PayloadOptions Beside(
         WriteAheadLog log,
         long cacheBytes,
@@ -60,7 +60,10 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
         ReaderPool? readers = null
     ) => In(log.Snapshots.Parts, cacheBytes, logger, budget: budget, readers: readers);
 
-    /// <summary>Options with which machines store their payloads as parts. Outside a node, the budget is that of the process.</summary>
+    /// <summary>
+    /// Creates the options with which queue state machines store their payloads in a part store. Outside a node, the memory budget is the
+    /// heap limit of the process.
+    /// </summary>
     public static PayloadOptions In(
         PartStore parts,
         long cacheBytes,
@@ -134,7 +137,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
         Invariant.Check(position >= 0 && position + destination.Length <= file.Length);
         if (_reader.IsReading)
         {
-            // An earlier read hangs.
+            // An earlier read still hangs and occupies the reader, so use a new reader.
             _reader = new AwaitedRead();
         }
 
@@ -236,7 +239,9 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
         }
     }
 
-    /// <summary>Reads a file, so that the system has it in its cache. If that fails, the machine's own read says why.</summary>
+    /// <summary>
+    /// Reads a file to bring it into the page cache. Errors are ignored, because the state machine's own read reports them.
+    /// </summary>
     private void ReadAhead(IStoredBytes file)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(1 << 18);

@@ -12,7 +12,8 @@ namespace Wetware.Host.Services.Queues.Local;
 internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats Stats, QueueUsage Usage)
 {
     /// <summary>
-    /// The number of queues that metrics name, the oldest first. The others are counted together as <see cref="Others"/>.
+    /// The maximum number of queues that metrics report by name; the oldest queues are chosen. The others are counted together as
+    /// <see cref="Others"/>.
     /// </summary>
     public const int NamedMax = 100;
 
@@ -23,7 +24,7 @@ internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats
     public IEnumerable<(string State, ulong Count)> States =>
         [("ready", Stats.Ready), ("delayed", Stats.Delayed), ("leased", Stats.Leased), ("waiting", Stats.Waiting), ("dead", Stats.Dead)];
 
-    /// <summary>What has happened to messages since the queue exists.</summary>
+    /// <summary>The number of messages with each outcome since the queue was created.</summary>
     public IEnumerable<(string Outcome, ulong Count)> Outcomes =>
         [
             ("accepted", Stats.Accepted),

@@ -19,7 +19,7 @@ internal sealed class QueueUpkeep : IDisposable
 
     /// <param name="queues">The queues.</param>
     /// <param name="others">The groups to which their outboxes deliver.</param>
-    /// <param name="logger">Learns why they cannot.</param>
+    /// <param name="logger">Logs failed deliveries.</param>
     public QueueUpkeep(ReplicaQueues queues, IGroupRouter others, ILogger logger)
     {
         var replica = queues.Replica;

@@ -11,7 +11,9 @@ internal sealed class QueuedTickets
 {
     private readonly Lock _gate = new();
 
-    /// <summary>By the hashes of their prefixes, and by their semaphores. Invariant: no collection is empty.</summary>
+    /// <summary>
+    /// The waiting watches, grouped by the hash of their key prefix, and then by semaphore. Invariant: no collection is empty.
+    /// </summary>
     private readonly Dictionary<ulong, List<Line>> _lines = [];
 
     /// <param name="hash">The hash of its prefix.</param>

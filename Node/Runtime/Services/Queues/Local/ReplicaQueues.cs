@@ -79,7 +79,9 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
     /// </summary>
     public Task<int> LevelAsync() => CallAsync(static machine => machine.Level);
 
-    /// <summary>Waits until one of some keys has another revision. Unlike a watch, it sees reserved keys.</summary>
+    /// <summary>
+    /// Waits until the revision of any of the given keys changes. Unlike a client's watch, this also works for reserved keys.
+    /// </summary>
     /// <exception cref="WetwareException">The node is stopping.</exception>
     public async Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken)
     {

@@ -13,12 +13,14 @@ namespace Wetware.Host.Services.Queues.Local;
 /// <summary>The queues and keys of a group, as a state machine for Raft.</summary>
 /// <param name="payloads">Where the machine stores the payloads of its messages.</param>
 /// <param name="memory">Is charged for the state; null outside a node.</param>
-/// <param name="heap">Learns of garbage; null outside a node.</param>
+/// <param name="heap">Is notified of released memory; null outside a node.</param>
 internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? memory = null, Heap? heap = null)
     : IReplicatedState,
         IDisposable
 {
-    /// <summary>Calls of <see cref="Compact"/> without a command, about one for each tick, after which spare memory is released.</summary>
+    /// <summary>
+    /// Spare memory is released after this many calls of <c>Compact</c> without a command in between. There is about one call per tick.
+    /// </summary>
     private const int IdleCallsMax = 100;
 
     private QueueMachine _machine = new(payloads);
@@ -36,7 +38,7 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
     /// <summary>The number of keys with values. Any thread can read it.</summary>
     public int Keys => _machine.KeyCount;
 
-    /// <summary>Grows when a key changes or a queue is created. Any thread can read it.</summary>
+    /// <summary>A counter that increases when a key changes or a queue is created. Any thread can read it.</summary>
     public ulong NamesVersion => _machine.Revision + _machine.LastQueue.Value;
 
     public ulong Digest => _machine.Digest;

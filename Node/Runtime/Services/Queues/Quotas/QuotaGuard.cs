@@ -14,22 +14,25 @@ namespace Wetware.Host.Services.Queues.Quotas;
 internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long quota) : IGroupRouter
 {
     /// <summary>
-    /// The smallest reserve. The keys of readers and consumers may exceed the quota by a reserve as large as the quota itself,
-    /// because they must advance to make room.
+    /// The minimum reserve in bytes. The keys that track readers and consumers may exceed the quota by a reserve, normally as large as the
+    /// quota itself, because messages can only be removed if those keys can be updated.
     /// </summary>
     private const long ReserveBytesMin = 1L << 20;
 
-    /// <summary>The largest reserve.</summary>
+    /// <summary>The maximum number of bytes by which the keys of readers and consumers may exceed the quota.</summary>
     private const long ReserveBytesMax = 1L << 30;
 
-    /// <summary>Completes when the last command has been sent or refused. One that waits for a measurement must not be overtaken.</summary>
+    /// <summary>
+    /// Completes when the last command has been sent or refused. Later commands wait for it, so that they cannot overtake a command that is
+    /// waiting for a usage measurement.
+    /// </summary>
     private Task _last = Task.CompletedTask;
 
     public TimeProvider Time => queues.Time;
 
     /// <summary>
-    /// The cluster level (version of the replicated behaviour) of a group. This router gives clients no leader hint, because this node's
-    /// count of the session's bytes would not follow them to the leader.
+    /// The cluster level (version of the replicated behaviour) of a group. This router gives clients no leader hint, because a client that
+    /// sent its commands directly to the leader would bypass this node's count of its bytes.
     /// </summary>
     public int LevelOf(GroupId group) => queues.LevelOf(group);
 
@@ -43,7 +46,7 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
         var (opensSession, bytes, hasReserve) = request.Kind == RequestKind.Command ? Read(request.Bytes) : default;
         if (opensSession)
         {
-            // Measure when the session opens, so that its first messages need not wait, and keep their order.
+            // Measure the usage when the session opens, so that its first messages need not wait for a measurement and stay in order.
             await usage.MeasureAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

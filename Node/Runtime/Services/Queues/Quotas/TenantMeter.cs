@@ -24,7 +24,7 @@ internal sealed class TenantMeter(
     IReadOnlyList<string> keys
 )
 {
-    /// <summary>What a message costs beside its content, so that empty ones count too.</summary>
+    /// <summary>The bytes that are charged for each message in addition to its content, so that empty messages count too.</summary>
     public const int MessageBytes = 32;
 
     /// <summary>How long to wait for a group. If it takes longer, its previous answer is used.</summary>
@@ -35,7 +35,9 @@ internal sealed class TenantMeter(
 
     private Dictionary<GroupId, Share> _shares = [];
 
-    /// <summary>The tenant's queues, also as they were known before splits, because their outboxes keep those names.</summary>
+    /// <summary>
+    /// The ids of the tenant's queues, including their ids from before splits, because outboxes stay named after the original id.
+    /// </summary>
     private HashSet<QueueId> _targets = [];
     private QueueId[] _placed = [];
     private long? _searchedAt;
@@ -51,7 +53,7 @@ internal sealed class TenantMeter(
             _placed = [.. from queue in await homes.ListAsync().ConfigureAwait(false) where counts(queue.Name) select queue.Id];
             var moves = await QueueMove.ListAsync(queues, CancellationToken.None).ConfigureAwait(false);
 
-            // The outbox of a deleted queue counts until it is gone too.
+            // The outbox of a deleted queue counts towards the tenant's usage until the outbox itself is deleted.
             var awaited = _shares
                 .Values.SelectMany(static share => share.Outboxes)
                 .Select(static outbox => outbox.Target)

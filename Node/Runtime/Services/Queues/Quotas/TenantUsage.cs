@@ -5,7 +5,7 @@ namespace Wetware.Host.Services.Queues.Quotas;
 
 /// <summary>
 /// The bytes that a tenant stores, in all groups: the last measurement, and what this node has accepted from an account since. It is
-/// measured only while the account gives commands. Safe for concurrent use.
+/// measured only while the account sends commands. Safe for concurrent use.
 /// </summary>
 /// <param name="measure">Asks the groups, like <see cref="TenantMeter.MeasureAsync"/>.</param>
 /// <param name="time">The clock.</param>
@@ -20,7 +20,7 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
 
     private readonly Lock _gate = new();
 
-    /// <summary>The groups to which commands have added since the last measurement began.</summary>
+    /// <summary>The groups to which commands have added data since the last measurement began.</summary>
     private readonly HashSet<GroupId> _written = [];
     private Task? _measuring;
     private (long All, long Keys)? _measured;
@@ -29,7 +29,9 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
     /// <summary>When the last complete measurement began.</summary>
     private long _measuredFrom;
 
-    /// <summary>The wait for the first measurement after a pause, in which other clients may have used the room.</summary>
+    /// <summary>
+    /// The wait for the first measurement after the account was idle. Other clients may have used up the quota in that time.
+    /// </summary>
     private Task _waking = Task.CompletedTask;
     private long _inProgress;
 
@@ -47,7 +49,10 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
     /// <param name="bytes">What the command adds.</param>
     /// <param name="quota">The quota of its session.</param>
     /// <param name="reserve">Bytes beyond the quota that this command can use.</param>
-    /// <param name="arrived">When the command arrived. Only a later measurement refuses it, because consumers may have made room.</param>
+    /// <param name="arrived">
+    /// When the command arrived. The command is refused only by a measurement that began after this time, because consumers may have made
+    /// room.
+    /// </param>
     public async ValueTask BeginAsync(long bytes, long quota, long reserve, long arrived)
     {
         await Refresh().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -6,7 +6,10 @@ using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Services.Queues.Recurring;
 
-/// <summary>Publishes the occurrences of one recurring publish until it is disposed. So a full queue delays no other one.</summary>
+/// <summary>
+/// Publishes the occurrences of one recurring publish until it is disposed. Each recurring publish has its own job, so a full queue does
+/// not delay the others.
+/// </summary>
 /// <remarks>
 /// One transaction expects the revision of the key, publishes, and advances the cursor. Say that leader A reads revision 7 and freezes, and
 /// B is elected, reads revision 7 and publishes 12:00. When A goes on, the key has revision 8, so its transaction publishes nothing.
@@ -16,7 +19,7 @@ internal sealed class RecurringJob : IAsyncDisposable
     /// <summary>The maximum number of occurrences in one transaction, which keeps the transaction below a megabyte.</summary>
     private const int BatchMax = 32;
 
-    /// <summary>The longest sleep. The date of the cluster can be corrected meanwhile.</summary>
+    /// <summary>The longest sleep before the schedule is checked again, because the cluster's date may be corrected meanwhile.</summary>
     private static readonly TimeSpan s_sleepMax = TimeSpan.FromMinutes(1);
 
     /// <summary>How long publishing can be blocked before that is reported as a problem. An election takes less.</summary>
@@ -51,7 +54,7 @@ internal sealed class RecurringJob : IAsyncDisposable
         _running = jobs.WatchAsync($"recurring publish '{name}'", RunAsync(_stop.Token), _stop.Token);
     }
 
-    /// <summary>Why it has not been able to publish for a while; otherwise null. Safe for concurrent use.</summary>
+    /// <summary>Why the job has not been able to publish for a while; otherwise null. Safe for concurrent use.</summary>
     public string? Problem => _problem;
 
     /// <summary>Makes the job read its stored definition again.</summary>

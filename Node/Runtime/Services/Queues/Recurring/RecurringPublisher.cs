@@ -12,7 +12,7 @@ namespace Wetware.Host.Services.Queues.Recurring;
 
 /// <summary>
 /// Runs a <see cref="RecurringJob"/> for each recurring publish while this node leads the first group (Raft group 1). It does nothing in a
-/// cluster that has never had one.
+/// cluster that has never had a recurring publish.
 /// </summary>
 /// <param name="store">The recurring publishes.</param>
 /// <param name="first">The first group.</param>
@@ -29,7 +29,7 @@ internal sealed class RecurringPublisher(RecurringStore store, RaftGroup first, 
     private readonly ChangeSignal _changed = new();
     private readonly ConcurrentDictionary<string, RecurringJob> _jobs = new(StringComparer.Ordinal);
 
-    /// <summary>Safe for concurrent use.</summary>
+    /// <summary>The health conditions of the recurring publishes that have a problem. Safe for concurrent use.</summary>
     public IEnumerable<HealthCondition> Conditions =>
         from job in _jobs
         let problem = job.Value.Problem

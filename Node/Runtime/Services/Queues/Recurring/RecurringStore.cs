@@ -22,7 +22,7 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
 {
     public const string Service = "recurring";
 
-    /// <summary>The start of the keys. The name follows.</summary>
+    /// <summary>The prefix of the keys, which is followed by the name of the recurring publish.</summary>
     public const string Prefix = GrantText.Reserved + Service + "/named/";
 
     /// <summary>
@@ -30,7 +30,10 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
     /// </summary>
     public const string Count = "count";
 
-    /// <summary>Completes when the last change through this node has ended. Concurrent ones would conflict over the count.</summary>
+    /// <summary>
+    /// Completes when the last change through this node has ended. Changes run one at a time, because concurrent changes would conflict on
+    /// the count key.
+    /// </summary>
     private Task _last = Task.CompletedTask;
 
     /// <summary>The date of the cluster. Unlike the system's clock, it does not jump, and one wrong host cannot move it.</summary>
@@ -79,7 +82,7 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
         var counted = await keys.GetAsync(Count).ConfigureAwait(false);
         if (queues.LevelOf(first.Id) < FeatureLevel.RecurringPublishes)
         {
-            // A leader of an earlier release would publish nothing.
+            // Below this cluster level, a node of an earlier release could become the leader, and would ignore recurring publishes.
             throw new WetwareException(FailureReason.Unsupported, "recurring publishes need cluster level 8; see 'ww upgrade finalize'");
         }
 

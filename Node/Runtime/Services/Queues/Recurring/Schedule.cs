@@ -9,7 +9,7 @@ namespace Wetware.Host.Services.Queues.Recurring;
 /// </summary>
 internal sealed class Schedule
 {
-    /// <summary>An occurrence that is later than this has been missed. A failover takes less.</summary>
+    /// <summary>An occurrence that is overdue by more than this counts as missed. A failover takes less time.</summary>
     private static readonly TimeSpan s_lateMax = TimeSpan.FromMinutes(1);
 
     /// <summary>
@@ -97,8 +97,8 @@ internal sealed class Schedule
         );
 
     /// <summary>
-    /// Returns a time after which exactly one occurrence follows up to an end. It bisects, because an outage of a year can have missed 31
-    /// million. Invariant: an occurrence up to the end follows the low time, and none follows the high one.
+    /// Returns a cursor just before the last occurrence up to <c>end</c>. It uses binary search, because an outage of a year can miss 31
+    /// million occurrences. Invariant: an occurrence up to the end follows the low time, and none follows the high one.
     /// </summary>
     private DateTimeOffset BeforeLatest(DateTimeOffset low, DateTimeOffset end)
     {

@@ -16,16 +16,18 @@ namespace Wetware.Host.Services.Queues.Relay;
 /// many nodes deliver at a time.
 /// </summary>
 /// <param name="Id">The outbox.</param>
-/// <param name="Target">The queue for its messages. The name of the outbox has the group in which that was created.</param>
+/// <param name="Target">
+/// The destination queue. The outbox's name contains the group in which the destination was originally created.
+/// </param>
 internal sealed record Outbox(QueueId Id, QueueId Target)
 {
-    /// <summary>The start of the keys of cursors.</summary>
+    /// <summary>The prefix of the cursor keys.</summary>
     public const string Cursors = "ww/groups/cursors/";
 
-    /// <summary>The start of the names of outboxes.</summary>
+    /// <summary>The prefix of the names of outboxes.</summary>
     private const string Names = "ww/outbox/";
 
-    /// <summary>Bytes of messages in one delivery, so that it delays other commands only a little.</summary>
+    /// <summary>The maximum bytes of messages in one delivery, so that a delivery delays other commands only briefly.</summary>
     private const int DeliveryBytesMax = 1 << 20;
 
     /// <summary>
@@ -54,7 +56,10 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     public static IEnumerable<Outbox> Among(GroupId group, IEnumerable<QueueInfo> queues) =>
         queues.Select(queue => From(queue.Id with { Group = group }, Encoding.UTF8.GetBytes(queue.Name))).OfType<Outbox>();
 
-    /// <summary>The counts of a queue for metrics. An outbox purges the messages that it has passed on, but they are not lost.</summary>
+    /// <summary>
+    /// Returns the counts of a queue for metrics. An outbox purges the messages that it has delivered, so its dropped messages are reported
+    /// as acked.
+    /// </summary>
     public static QueueStats StatsOf(QueueInfo queue) =>
         queue.Name.StartsWith(Names, StringComparison.Ordinal)
             ? queue.Stats with

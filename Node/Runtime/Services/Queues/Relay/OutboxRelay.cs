@@ -27,7 +27,9 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<QueueId, HealthCondition> _blocked = new();
 
-    /// <summary>The outboxes with a task, and whether they have got messages since it last started to deliver.</summary>
+    /// <summary>
+    /// The outboxes that have a delivery task. The value is true if new messages have arrived since the task last started to deliver.
+    /// </summary>
     private readonly Dictionary<QueueId, bool> _running = [];
 
     /// <summary>The outboxes whose messages have waited for a while. Safe for concurrent use.</summary>
@@ -98,7 +100,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
                 _blocked[outbox.Id] = new(ConditionKind.OutboxBlocked, new(group.Id), message) { Replica = group.Topology.Node };
             }
 
-            // Short outages are normal, so the first line comes after a minute.
+            // Short outages are normal, so the first failure is logged only after a minute.
             var isFirst = failures is null;
             failures ??= new(linesAtOnce: 1, secondsEach: 60, jobs.Time);
             if (failures.TryTake(out _) && !isFirst)

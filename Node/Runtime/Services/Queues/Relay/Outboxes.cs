@@ -16,7 +16,7 @@ namespace Wetware.Host.Services.Queues.Relay;
 /// </summary>
 internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
 {
-    /// <summary>Outboxes whose numbers are remembered. Beyond it, all are looked up again.</summary>
+    /// <summary>The maximum number of cached outbox ids. Beyond it, the cache is cleared.</summary>
     private const int KnownMax = 16_384;
 
     private readonly ConcurrentDictionary<(GroupId From, int Epoch, QueueId Target), QueueId> _known = new();

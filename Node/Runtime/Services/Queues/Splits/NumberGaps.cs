@@ -41,7 +41,9 @@ internal static class NumberGaps
             ? time
             : last + ((ulong)RandomNumberGenerator.GetInt32(1 << 16, 1 << 24) << 16);
 
-    /// <summary>A random gap of one million to one billion. People type these numbers, so they stay short.</summary>
+    /// <summary>
+    /// Returns a crawl number after a random gap of one million to one billion. People type these numbers, so they stay short.
+    /// </summary>
     public static ulong AfterCrawl(ulong last) => ((last / 1000) + (ulong)RandomNumberGenerator.GetInt32(1000, 1_000_000)) * 1000;
 
     /// <summary>The commands that leave the gaps in a new group; none if the cluster was never restored. They can be repeated.</summary>

@@ -19,13 +19,15 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
 {
     public static ReadOnlyMemory<byte> Key { get; } = "ww/groups/split"u8.ToArray();
 
-    /// <summary>The queues are in service in the source. The value says how many percent are copied.</summary>
+    /// <summary>
+    /// The stage key while the queues are being copied, and the source still serves them. Its value is the percentage copied.
+    /// </summary>
     public static ReadOnlyMemory<byte> Copying { get; } = "ww/groups/split/copying"u8.ToArray();
 
-    /// <summary>The queues are out of service, and the split cannot be cancelled. No backup starts meanwhile.</summary>
+    /// <summary>The stage key while the queues are out of service, and the split cannot be cancelled. No backup starts meanwhile.</summary>
     public static ReadOnlyMemory<byte> Closed { get; } = "ww/groups/split/closed"u8.ToArray();
 
-    /// <summary>The queues are in service in the new group, and the source deletes its copies.</summary>
+    /// <summary>The stage key once the queues are in service in the new group, and the source deletes its copies.</summary>
     public static ReadOnlyMemory<byte> Moved { get; } = "ww/groups/split/moved"u8.ToArray();
 
     public ulong Revision { get; private init; }
@@ -49,9 +51,11 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     public static async Task<SplitPlan?> ReadAsync(IGroupRouter queues, CancellationToken stop) =>
         Decode(await queues.ListAsync(GroupInfo.First, Key, stop).ConfigureAwait(false));
 
-    /// <summary>Chooses the queues that move. Each stays with the queue for its dead letters.</summary>
+    /// <summary>Chooses the queues that move. A queue and its dead-letter queue always stay together.</summary>
     /// <param name="all">The queues of a group.</param>
-    /// <param name="names">Queues or partitions. With none, about half of all move, except those that were used with keys.</param>
+    /// <param name="names">
+    /// The queues or partitions to move. If empty, about half of the queues move, but none that has shared a transaction with a key.
+    /// </param>
     /// <exception cref="WetwareException">A name is unknown, or there is nothing to divide.</exception>
     public static List<QueueInfo> Choose(IEnumerable<QueueInfo> all, IReadOnlyCollection<string> names)
     {
@@ -120,7 +124,9 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
         return [QueueOperation.Expect(Key, 0), QueueOperation.Put(Key, value), QueueOperation.Put(Copying, new byte[1])];
     }
 
-    /// <summary>A queue for dead letters that does not exist; null if there is none.</summary>
+    /// <summary>
+    /// Returns the name of a dead-letter queue that a queue of the set refers to, but that does not exist; null if there is none.
+    /// </summary>
     private static string? MissingIn(List<QueueInfo> set) =>
         set.Select(static queue => queue.Options.DeadLetters).Except(["", .. set.Select(static queue => queue.Name)]).FirstOrDefault();
 

@@ -39,7 +39,8 @@ internal static class SplitRecovery
         var isPaused = QueueOperation.Expect(SplitPlan.Closed, plan.Stage.Revision);
         if (plan.Target == lost)
         {
-            // Give the stage a new revision, so that a node that saw the lost copies open cannot complete the split.
+            // The target has lost its copies of the queues. Give the stage key a new revision, so that a node that saw those copies in
+            // service cannot complete the split.
             return [isPaused, QueueOperation.Put(SplitPlan.Closed, default)];
         }
 

@@ -15,7 +15,7 @@ namespace Wetware.Host.Services.Queues.Splits;
 /// <param name="plan">The split, from a linearizable read.</param>
 /// <param name="queues">The groups.</param>
 /// <param name="pause">Waits for about 50 ms.</param>
-/// <param name="logger">Learns how the split ends.</param>
+/// <param name="logger">Logs how the split ends.</param>
 /// <param name="stop">Cancels the work.</param>
 internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> pause, ILogger logger, CancellationToken stop)
 {
@@ -31,7 +31,10 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
     /// </summary>
     private const int PausesMax = 100;
 
-    /// <summary>Queues or keys that are copied at the same time, so that many small ones are closed only briefly.</summary>
+    /// <summary>
+    /// The maximum number of queues or keys that are copied concurrently. Concurrency keeps the downtime short if there are many small
+    /// queues.
+    /// </summary>
     private const int CopiesMax = 16;
 
     private readonly (int Source, int Target) _epochs = (queues.EpochOf(plan.Source), queues.EpochOf(plan.Target));
@@ -165,7 +168,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
     private async Task<QueueStatus> StatusAfterAsync(QueueInfo queue) =>
         (await queues.AskAsync(QueueQuery.Stats(plan.After(queue.Id.Value)), stop).ConfigureAwait(false)).Status;
 
-    /// <summary>Makes the copy of a closed queue equal to it.</summary>
+    /// <summary>Copies the remaining state of a queue that is out of service, so that the copy equals the original.</summary>
     private async Task CompleteAsync(QueueInfo queue)
     {
         var copied = 0UL;
