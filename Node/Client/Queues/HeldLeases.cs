@@ -4,8 +4,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Client;
 
 /// <summary>
-/// The leases and locks that are held, for a test that moves the clock of the cluster. Their holders renew them in real time, and so would
-/// notice a jump late. Safe for concurrent use.
+/// Tracks the held leases and locks, so that a test can renew them right after it advances the cluster's clock. Their holders renew them in
+/// real time, and would notice the jump late. Safe for concurrent use.
 /// </summary>
 internal sealed class HeldLeases
 {

@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>What handlers need of a <see cref="MessageQueue{T}"/>, so that their tests can replace it.</summary>
+/// <summary>The members that message handlers use on a <see cref="MessageQueue{T}"/>, so that their tests can replace it.</summary>
 public interface IMessageQueue<T>
 {
     /// <inheritdoc cref="MessageQueue{T}.PublishAsync"/>

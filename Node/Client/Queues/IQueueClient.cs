@@ -2,7 +2,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>What handlers need of a <see cref="QueueClient"/>, so that their tests can replace it.</summary>
+/// <summary>The members that message handlers use on a <see cref="QueueClient"/>, so that their tests can replace it.</summary>
 public interface IQueueClient
 {
     /// <inheritdoc cref="QueueClient.OpenAsync(string, QueueOptions, CancellationToken)"/>

@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>What handlers need of a <see cref="QueueTransaction"/>, so that their tests can replace it.</summary>
+/// <summary>The members that message handlers use on a <see cref="QueueTransaction"/>, so that their tests can replace it.</summary>
 public interface IQueueTransaction
 {
     /// <inheritdoc cref="QueueTransaction.WithIdempotencyKey"/>

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Wetware.Client;
 
-/// <summary>Payloads in JSON.</summary>
+/// <summary>Serializes message payloads as JSON.</summary>
 /// <param name="type">
 /// The type information from a generated <c>JsonSerializerContext</c>, which also works with ahead-of-time compilation.
 /// </param>

@@ -42,7 +42,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>The queue of the message.</summary>
     public MessageQueue Queue => Binding.Queue;
 
-    /// <summary>The name of that queue or partition.</summary>
+    /// <summary>The name of the message's queue or partition.</summary>
     public string QueueName => _queueName ?? Queue.Name;
 
     /// <summary>The span that has published the message, as a parent or a link for the consumer's span; the default if there is none.</summary>
@@ -98,7 +98,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     internal IReadOnlyDictionary<string, string>? TraceCarrier =>
         !_encodedHeaders.IsEmpty && HeaderCodec.IsWellFormed(_encodedHeaders) ? Headers : null;
 
-    /// <summary>Whether the headers may have a W3C context. It does not decode them.</summary>
+    /// <summary>Whether the headers may contain a W3C trace context. This is a quick check that does not decode them.</summary>
     internal bool MayHaveTrace => _encodedHeaders.Span.IndexOf("traceparent"u8) >= 0;
 
     internal SessionOwner? Owner => Binding.Commands.Session.Owner;
@@ -268,7 +268,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException or ObjectDisposedException)
         {
-            // The lease is no longer renewed, so it expires.
+            // Ignore the failure. The lease is no longer renewed, so the message returns to the queue when the lease expires.
         }
     }
 
@@ -293,7 +293,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         }
         catch (WetwareException failure) when (failure.Reason is not (FailureReason.OutcomeUnknown or FailureReason.Conflict))
         {
-            // It had no effect, so the caller still holds the lease and may try again.
+            // The command had no effect, so the caller still holds the lease and may try again.
             UndoSettling();
             throw;
         }

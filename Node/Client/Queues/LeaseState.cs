@@ -9,9 +9,9 @@ public enum LeaseState
     /// <summary>The work is done.</summary>
     Acked,
 
-    /// <summary>It was nacked, failed or disposed, and the attempt counts.</summary>
+    /// <summary>The lease was nacked, failed or disposed, and the attempt counts.</summary>
     Nacked,
 
-    /// <summary>It was given back, and the attempt does not count.</summary>
+    /// <summary>The message was returned to the queue, and the attempt does not count.</summary>
     Released,
 }

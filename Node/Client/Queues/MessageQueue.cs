@@ -17,8 +17,8 @@ public sealed class MessageQueue : IMessageQueue
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The same wait for further consumers of this handle, while one consumer uses the shorter wait. That one's check is enough to leave a
-    /// node without a quorum, or to find a message.
+    /// The longer wait that all but one of this handle's waiting consumers use. One consumer with the short wait is enough to detect a node
+    /// without a quorum, or a missed message.
     /// </summary>
     private static readonly TimeSpan s_longWait = TimeSpan.FromSeconds(60);
 
@@ -28,7 +28,7 @@ public sealed class MessageQueue : IMessageQueue
     private volatile QueueBinding _binding;
     private bool _isChecked;
 
-    /// <summary>The cache entry from which it was opened, until the cluster has confirmed that the queue exists.</summary>
+    /// <summary>The cache entry from which this handle was opened; null once the cluster has confirmed that the queue exists.</summary>
     private volatile OpenedQueue? _unconfirmed;
 
     internal MessageQueue(QueueCommands commands, PinnedCommands pinned, string name, QueueId id, QueueOptions options)
@@ -64,7 +64,7 @@ public sealed class MessageQueue : IMessageQueue
     public QueueOptions Options { get; }
 
     /// <summary>
-    /// Why its dead letters could not move when <c>OpenAsync</c> returned this handle; empty if they could.
+    /// The problems with the queue's dead-letter settings that <c>OpenAsync</c> found; empty if there were none.
     /// <see cref="QueueClient.CheckDeadLettersAsync"/> checks again.
     /// </summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
@@ -76,7 +76,7 @@ public sealed class MessageQueue : IMessageQueue
     /// </summary>
     internal QueueBinding Binding => _binding;
 
-    /// <summary>Whether it was opened from the cache, and not used since.</summary>
+    /// <summary>Whether this handle was opened from the cache, and not used since.</summary>
     internal bool IsUnconfirmed => _unconfirmed is { IsDeleted: false };
 
     /// <summary>Publishes a message. After this method has returned, the message survives the loss of a minority of the nodes.</summary>
@@ -188,7 +188,7 @@ public sealed class MessageQueue : IMessageQueue
         var reply = await commands.ExecuteAsync(QueueCommand.Discard(id, offset), cancellationToken).ConfigureAwait(false);
         if (reply.Status == QueueStatus.Malformed)
         {
-            // At level 1, only a purge removes a message that is neither leased nor dead.
+            // At cluster level 1, only a purge removes a message that is neither leased nor dead.
             var oldest = await commands.QueryAsync(QueueQuery.Scan(id, from: 0, count: 0), cancellationToken).ConfigureAwait(false);
             QueueFailures.ThrowUnlessOk(oldest.Status, Name);
             reply =
@@ -285,11 +285,16 @@ public sealed class MessageQueue : IMessageQueue
         }
     }
 
-    /// <summary>Follows the queue for a caller that handles outages itself: it fails when a read would.</summary>
+    /// <summary>
+    /// Follows the queue for a caller that handles outages itself: the sequence throws during an outage, as a read does, instead of
+    /// waiting.
+    /// </summary>
     internal IAsyncEnumerable<ScannedMessage> FollowUntilOutageAsync(QueuePosition start, CancellationToken cancellationToken) =>
         FollowInAsync(binding: null, start, onSkipped: null, failsInOutages: true, cancellationToken);
 
-    /// <summary>Follows the queue in one incarnation; without a binding, in the current one.</summary>
+    /// <summary>
+    /// Follows the queue until the cluster is restored or recovered, which invalidates the binding. A null binding means the current one.
+    /// </summary>
     internal IAsyncEnumerable<ScannedMessage> FollowInAsync(
         QueueBinding? binding,
         QueuePosition start,
@@ -361,7 +366,7 @@ public sealed class MessageQueue : IMessageQueue
         }
     }
 
-    /// <summary>The offset of a position, which for the start is that of the oldest message.</summary>
+    /// <summary>Resolves a position to an offset. <c>QueuePosition.Start</c> resolves to the offset of the oldest message.</summary>
     internal async Task<ulong> FirstOffsetAsync(QueueBinding binding, QueuePosition start, CancellationToken cancellationToken)
     {
         if (start != QueuePosition.Start)
@@ -411,7 +416,7 @@ public sealed class MessageQueue : IMessageQueue
             $"queue '{Name}' was restored or recovered, and gives the offsets from {recovery.ReusedFrom} on to new messages"
         );
 
-    /// <summary>The offset of a position in one incarnation.</summary>
+    /// <summary>Resolves a position to an offset, within the cluster incarnation of the given binding.</summary>
     private async Task<ulong> OffsetInAsync(QueueBinding binding, QueuePosition start, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -605,7 +610,7 @@ public sealed class MessageQueue : IMessageQueue
                 when (failure is IncarnationException or { Reason: FailureReason.Unavailable } && retry.Elapsed < commands.Session.OutageMax
                 )
             {
-                // A command waits for a quorum, and so must the lookup before it.
+                // Retry the lookup through an outage for as long as a command would be retried.
                 await retry.DelayAsync(cancellationToken).ConfigureAwait(false);
             }
         }
@@ -636,7 +641,7 @@ public sealed class MessageQueue : IMessageQueue
         }
         catch (WetwareException failure) when (failure.IsTransient)
         {
-            // The next scan waits for a quorum, or reports that there is none. A busy node needs a pause.
+            // The next scan waits for a quorum, or reports that there is none. Pause first, in case the node is overloaded.
             await new Retry(s_pause).DelayAsync(cancellationToken).ConfigureAwait(false);
         }
     }
@@ -666,7 +671,8 @@ public sealed class MessageQueue : IMessageQueue
         {
             while (!await AwaitReadyAsync(binding, cancellationToken).ConfigureAwait(false))
             {
-                // A node without a quorum receives no messages, so waiting there would have no end.
+                // After each timeout, read the counts, which needs a quorum. A node without a quorum receives no messages, so the wait
+                // would otherwise never end.
                 if ((await StatsAsync(binding, cancellationToken).ConfigureAwait(false)).Ready > 0)
                 {
                     return;
@@ -675,7 +681,7 @@ public sealed class MessageQueue : IMessageQueue
         }
         catch (IncarnationException)
         {
-            // The next lease finds the queue again.
+            // The cluster was restored or recovered. The next lease command looks the queue up again.
         }
         catch (WetwareException failure) when (failure is { IsTransient: true, InnerException: not TimeoutException })
         {

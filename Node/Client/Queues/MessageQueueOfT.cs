@@ -12,7 +12,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
 
     internal MessageQueue(MessageQueue messages, IPayloadSerializer<T> serializer) => (Messages, _serializer) = (messages, serializer);
 
-    /// <summary>The queue with the values' payloads.</summary>
+    /// <summary>The underlying untyped queue, which holds the serialized values.</summary>
     public MessageQueue Messages { get; }
 
     /// <summary>Publishes a value.</summary>
@@ -73,7 +73,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
     public IAsyncEnumerable<Lease<T>> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeFromAsync(Messages, options, cancellationToken);
 
-    /// <summary>Leases the values of this queue, or of all partitions of which it is one.</summary>
+    /// <summary>Leases and deserializes the values of this queue, or of the partitioned queue that it belongs to.</summary>
     internal async IAsyncEnumerable<Lease<T>> ConsumeFromAsync(
         IMessageQueue source,
         ConsumeOptions? options,
@@ -115,7 +115,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
             }
             catch (WetwareException unsettled) when (unsettled.Reason == FailureReason.Conflict || QueueProcessor.IsOutage(unsettled))
             {
-                // The lease is lost, or expires.
+                // Ignore the failed nack: the lease is already lost, or will expire by itself.
             }
         }
 

@@ -5,7 +5,10 @@ namespace Wetware.Client;
 /// <param name="Queue">The first handle.</param>
 internal sealed record OpenedQueue(QueueClient Client, MessageQueue Queue)
 {
-    /// <summary>Whether this client has deleted the queue. The handles from the cache are older than that, and must not create it again.</summary>
+    /// <summary>
+    /// Whether this client has deleted the queue. Handles that came from the cache before the deletion must then not create the queue
+    /// again.
+    /// </summary>
     public bool IsDeleted { get; set; }
 
     /// <summary>

@@ -9,7 +9,10 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class OpenedQueues(TimeProvider time)
 {
-    /// <summary>Lookups before a queue is served from the cache. A program that opens it rarely gains nothing from a stale answer.</summary>
+    /// <summary>
+    /// The number of lookups of a queue before it is served from the cache. A program that opens it rarely gains nothing from a stale
+    /// answer.
+    /// </summary>
     public const int LookupsMin = 8;
 
     /// <summary>When the cache holds this many queues, it is cleared.</summary>

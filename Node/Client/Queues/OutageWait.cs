@@ -8,7 +8,7 @@ namespace Wetware.Client;
 /// <param name="owner">The node or client, which logs the report. The wait ends when that node or client ends.</param>
 internal sealed class OutageWait(string watch, SessionOwner? owner)
 {
-    // Null while the cluster answers.
+    // The backoff of the current outage; null while the cluster answers.
     private Retry? _retry;
 
     /// <summary>

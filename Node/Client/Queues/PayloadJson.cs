@@ -20,7 +20,7 @@ internal sealed class PayloadJson
         _options.MakeReadOnly();
     }
 
-    /// <summary>Finds types by reflection, unless that is off.</summary>
+    /// <summary>The default settings. They find types by reflection, unless the application has disabled reflection for JSON.</summary>
     public static PayloadJson Default { get; } = Strict(new(), DefaultTypes());
 
     /// <summary>Reads and writes like <see cref="Default"/>, but with the types and the further settings of a context.</summary>
@@ -44,8 +44,8 @@ internal sealed class PayloadJson
         );
 
     /// <summary>
-    /// Sets options that avoid silent data loss. With the defaults of System.Text.Json, another casing, a field or a missing value
-    /// would give an object with nulls or without data.
+    /// Sets options that avoid silent data loss. With the defaults of System.Text.Json, a name in different casing, a public field or a
+    /// missing property would silently give an object with nulls or without data.
     /// </summary>
     private static PayloadJson Strict(JsonSerializerOptions options, IJsonTypeInfoResolver types)
     {

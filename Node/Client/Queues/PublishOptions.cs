@@ -16,7 +16,7 @@ public readonly record struct PublishOptions
     public TimeSpan Delay { get; init; }
 
     /// <summary>
-    /// When the message is first delivered, by the cluster's clock; at once if null or past. Not with a <see cref="Delay"/>.
+    /// When the message is first delivered, by the cluster's clock; at once if null or past. Cannot be combined with a <see cref="Delay"/>.
     /// </summary>
     public DateTimeOffset? At { get; init; }
 
@@ -31,11 +31,14 @@ public readonly record struct PublishOptions
 
     /// <summary>
     /// The group of the message; none if null. The messages of a group are delivered one after another in the order of their publication:
-    /// each one only when the one before it is acked, has expired or is dead. Other groups are not held up. Such a message has no delay.
+    /// each one only when the one before it is acked, has expired or is dead. Other groups are not held up. A message with a group cannot
+    /// have a delay.
     /// </summary>
     public string? Group { get; init; }
 
-    /// <summary>What consumers should know without reading the payload; none if null. They count as a part of the payload.</summary>
+    /// <summary>
+    /// Metadata that consumers can read without parsing the payload; null for none. Headers count towards the size of the payload.
+    /// </summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     /// <summary>

@@ -6,7 +6,7 @@ public enum PublishOutcome
     /// <summary>The queue accepted the message.</summary>
     Accepted,
 
-    /// <summary>The queue has accepted the key before. Nothing was added.</summary>
+    /// <summary>The queue has already accepted a message with the same deduplication key. Nothing was added.</summary>
     Duplicate,
 
     /// <summary>The queue has reached its limit of accepted messages. Nothing was added.</summary>

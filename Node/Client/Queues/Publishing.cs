@@ -39,8 +39,8 @@ internal static class Publishing
         var id = binding.Id;
         for (var i = 0; i < payloads.Count; i++)
         {
-            // Beside gives all messages the same shard, even if a split moves the queue meanwhile. A caller that wants no results would not
-            // notice a skipped message, so each message is then marked as required.
+            // Beside(id) directs all messages to the same placement group, even if a split moves the queue meanwhile. A caller that wants
+            // no results would not notice a skipped message, so each message is then marked as required.
             command.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id) with { IsRequired = results.IsEmpty });
         }
 

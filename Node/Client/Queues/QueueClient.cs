@@ -155,8 +155,8 @@ public sealed class QueueClient : IQueueClient
     }
 
     /// <summary>
-    /// Changes the options of a queue that is in use, in all its partitions. They apply to the messages that it has too. Handles keep the
-    /// <see cref="MessageQueue.Options"/> with which they were opened.
+    /// Changes the options of a queue that is in use, in all its partitions. The new options also apply to the messages that are already in
+    /// the queue. Handles keep the <see cref="MessageQueue.Options"/> with which they were opened.
     /// </summary>
     /// <param name="name">Its name.</param>
     /// <param name="change">Returns the new options for the current ones. It is called again if these change meanwhile.</param>
@@ -214,7 +214,8 @@ public sealed class QueueClient : IQueueClient
     }
 
     /// <summary>
-    /// Deletes a queue with its messages and keys. Its consumers fail. A queue that is created with the same name later is another one.
+    /// Deletes a queue with its messages and keys. Its consumers fail. A queue that is created with the same name later is a different
+    /// queue.
     /// </summary>
     /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
     public Task DeleteAsync(string name, CancellationToken cancellationToken = default) =>
@@ -257,7 +258,7 @@ public sealed class QueueClient : IQueueClient
         }
         catch (WetwareException failure) when (failure.Reason is FailureReason.Denied or FailureReason.Conflict)
         {
-            // The positions of its readers stay. They mean nothing to a new queue with its name.
+            // Ignore the failure. The stored reader positions remain, but a new queue with the same name does not use them.
         }
     }
 
@@ -276,7 +277,7 @@ public sealed class QueueClient : IQueueClient
     {
         ArgumentNullException.ThrowIfNull(queue);
         ArgumentNullException.ThrowIfNull(group);
-        // With a slash, the key of the position could be that of another queue, whose name starts with this one.
+        // A slash would make the position's key ambiguous: group "b/c" of queue "a" would collide with group "c" of queue "a/b".
         return group.Length == 0 || group.Contains('/', StringComparison.Ordinal)
             ? throw new WetwareException(FailureReason.Invalid, "the name of a group of readers must not be empty or contain '/'")
             : QueueReader.OpenAsync(Commands, queue, group, start, cancellationToken);
@@ -331,7 +332,10 @@ public sealed class QueueClient : IQueueClient
         }
     }
 
-    /// <summary>Asks the cluster for the queue of a handle from the cache. As for any handle, its options may have changed since.</summary>
+    /// <summary>
+    /// Looks up the queue of a cached handle in the cluster, or creates it again. The queue's options may have changed since the handle was
+    /// opened.
+    /// </summary>
     internal Task<MessageQueue> ReopenAsync(MessageQueue cached, CancellationToken cancellationToken) =>
         FindOrCreateAsync(cached.Name, cached.Options, cached.Id, cancellationToken);
 
@@ -412,8 +416,8 @@ public sealed class QueueClient : IQueueClient
                 ? await commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)
                 : null;
 
-        // The node knows the other groups, and can make room by removing the outboxes (internal queues for messages between groups) of
-        // deleted queues.
+        // Let the node place the queue. It knows the other groups, and can make room by removing the outboxes (internal queues for messages
+        // between groups) of deleted queues.
         if (reply is null or { Status: QueueStatus.QueueElsewhere or QueueStatus.QueuesFull or QueueStatus.AccountFull })
         {
             reply = await commands.CreateAsync(command, placement, cancellationToken).ConfigureAwait(false);

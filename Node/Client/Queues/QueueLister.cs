@@ -6,7 +6,7 @@ namespace Wetware.Client;
 /// <summary>Asks all placement groups (shards) for their queues.</summary>
 internal static class QueueLister
 {
-    /// <summary>A timeout for interactive use. An election takes less.</summary>
+    /// <summary>A timeout for interactive use. It is longer than an election.</summary>
     public static TimeSpan Brief => TimeSpan.FromSeconds(2);
 
     /// <summary>A timeout that also outlasts the restart of a node.</summary>

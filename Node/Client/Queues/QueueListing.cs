@@ -10,7 +10,7 @@ public sealed record QueueListing(IReadOnlyList<QueueInfo> Queues, IReadOnlyList
 {
     private const int NamedMax = 20;
 
-    /// <summary>Says what is missing; null if nothing is.</summary>
+    /// <summary>A message that describes the missing queues; null if the listing is complete.</summary>
     internal string? Gap =>
         Missing.Count == 0
             ? null

@@ -6,7 +6,7 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Tracks which queues have an owner: a declaration or a hosted consumer that sets their options. A producer that names no options opens
-/// such a queue with the options that it has. Safe for concurrent use.
+/// such a queue with the queue's existing options. Safe for concurrent use.
 /// </summary>
 internal sealed class QueueOwners(QueueCommands commands)
 {
@@ -20,7 +20,7 @@ internal sealed class QueueOwners(QueueCommands commands)
     /// </summary>
     public void Add(string queue, QueueOptions options) => _local.TryAdd(queue, options);
 
-    /// <summary>The options of its owner in this process; the defaults without one.</summary>
+    /// <summary>Returns the options that the queue's owner in this process has set; the defaults if there is no such owner.</summary>
     public QueueOptions OptionsOf(string queue) => _local.GetValueOrDefault(queue);
 
     /// <summary>

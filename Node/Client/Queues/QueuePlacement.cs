@@ -5,7 +5,7 @@ namespace Wetware.Client;
 /// <summary>The placement group (shard) for a new queue. The default is group 1. An existing queue stays where it is.</summary>
 public readonly record struct QueuePlacement
 {
-    /// <summary>The cluster chooses: the group of the queue for its dead letters, or else one with few queues.</summary>
+    /// <summary>The cluster chooses the group: that of the new queue's dead-letter queue, or else a group with few queues.</summary>
     public static QueuePlacement Spread => new() { IsSpread = true };
 
     internal GroupId Group { get; private init; }

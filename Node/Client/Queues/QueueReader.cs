@@ -70,7 +70,7 @@ public sealed class QueueReader
                 ?? await queue.FirstOffsetAsync(binding, start, cancellationToken).ConfigureAwait(false);
             try
             {
-                // This changes the revision, so that the last reader cannot commit any more.
+                // Rewriting the position's key changes its revision, so that the group's previous reader can no longer commit.
                 var take = new QueueTransaction(commands, binding.Id.Group).KeysBeside(binding).Expect(reader._key, reader._revision);
                 reader._revision = await take.Put(reader._key, ReaderKeys.Encode(binding.Id, reader.Position))
                     .CommitKeyAsync(cancellationToken)

@@ -48,10 +48,10 @@ public sealed class QueueTransaction : IQueueTransaction
     /// <summary>A replacement for the session's own sender of commands; null to use the session.</summary>
     internal IQueueCommands? Sender { get; set; }
 
-    /// <summary>The last reply of the cluster, also a refusal; null without one.</summary>
+    /// <summary>The cluster's last reply to the transaction, even if it was a refusal; null if there has been none.</summary>
     internal QueueReply? Reply { get; private set; }
 
-    /// <summary>Whether it has failed only because a key of <see cref="ExpectRead"/> has changed since the read.</summary>
+    /// <summary>Whether the transaction has failed only because a key of <see cref="ExpectRead"/> has changed since the read.</summary>
     internal bool HasStaleRead =>
         _locks is null
         && Reply is { Status: QueueStatus.KeyChanged, IsReplayed: false, Failed: var failed }
@@ -148,8 +148,8 @@ public sealed class QueueTransaction : IQueueTransaction
     public QueueTransaction Expect(string key, ulong revision) => Add(QueueOperation.Expect(KeyNames.Encode(key), revision), null);
 
     /// <summary>
-    /// Requires that a lock is still held when the transaction is applied. Otherwise, it fails as a conflict. Renewals do not disturb it.
-    /// The lock must be in the placement group of the transaction's keys and leases.
+    /// Requires that a lock is still held when the transaction is applied. Otherwise, it fails as a conflict. Renewing the lock meanwhile
+    /// does not fail the transaction. The lock must be in the placement group of the transaction's keys and leases.
     /// </summary>
     public QueueTransaction ExpectLock(LockHandle held)
     {

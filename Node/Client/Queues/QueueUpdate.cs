@@ -93,7 +93,7 @@ internal static class QueueUpdate
             : throw new WetwareException(FailureReason.Invalid, $"cannot update queue '{name}': {problem}");
     }
 
-    /// <summary>Why a queue cannot change from some options to others; null if it can.</summary>
+    /// <summary>Returns why a queue's options cannot change from <c>before</c> to <c>after</c>; null if they can.</summary>
     public static string? Problem(in QueueOptions before, in QueueOptions after) =>
         after.Dedupe != before.Dedupe ? "deduplication cannot be switched on or off, because publishers depend on it"
         : after is { Dedupe: false, DedupeMilliseconds: > 0 } ? "a deduplication window needs a queue with deduplication"

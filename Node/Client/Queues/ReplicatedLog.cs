@@ -100,7 +100,7 @@ public sealed class ReplicatedLog
         return purged;
     }
 
-    /// <summary>Appends a batch; without one, a single entry.</summary>
+    /// <summary>Appends the batch, or the single entry if the batch is null.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<ulong> SendAsync(
         ReadOnlyMemory<byte> single,

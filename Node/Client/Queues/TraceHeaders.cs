@@ -7,8 +7,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Carries a trace in the headers of messages, as the application's <see cref="DistributedContextPropagator"/> does in those of HTTP.
-/// A message or a command that would then exceed its size limit goes without it.
+/// Carries a trace in the headers of messages, as the application's <see cref="DistributedContextPropagator"/> does in those of HTTP. The
+/// trace context is omitted if it would make a message or a command exceed its size limit.
 /// </summary>
 internal static class TraceHeaders
 {
@@ -31,11 +31,11 @@ internal static class TraceHeaders
             ? null
             : span;
 
-    /// <summary>Whether a message of some size has room for a context.</summary>
+    /// <summary>Whether a message of the given size has room for a trace context.</summary>
     public static bool Fit(int bytes, in QueueOptions queue) =>
         bytes + BytesMax <= QueueLimits.PayloadBytesMax && (queue.BytesMax == 0 || (ulong)(bytes + BytesMax) <= queue.BytesMax);
 
-    /// <summary>Adds a context to the new messages among some operations, unless their publisher has given them one.</summary>
+    /// <summary>Adds a trace context to each message that the operations publish, unless the message already has one.</summary>
     /// <returns>The memory of the headers, for the caller to return; null if there is no such message.</returns>
     public static PooledBuffer? Add(Activity trace, Span<QueueOperation> operations)
     {
@@ -67,7 +67,7 @@ internal static class TraceHeaders
         return encoded;
     }
 
-    /// <summary>The context in some headers; the default if they have no valid one.</summary>
+    /// <summary>Parses the trace context in message headers; returns the default if they contain no valid context.</summary>
     public static ActivityContext ContextOf(IReadOnlyDictionary<string, string>? headers)
     {
         DistributedContextPropagator.Current.ExtractTraceIdAndState(headers, Get, out var parent, out var state);

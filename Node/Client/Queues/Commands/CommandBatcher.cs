@@ -11,24 +11,29 @@ namespace Wetware.Client;
 /// </summary>
 /// <param name="allInFlight">
 /// The batches in flight for all placement groups (shards) of the client. They share the limit, so that more groups do not make batches
-/// smaller. Each group can always have one, so none waits for another.
+/// smaller. Each group may always have one batch in flight, so no group waits for another.
 /// </param>
 internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFlight) : Batcher<TCommand>(isOrdered: true), IWorkItem
     where TCommand : PendingCommand<TStatus>
 {
-    /// <summary>The most batches in flight. With only one, the leader would be idle while its answer travels to the client.</summary>
+    /// <summary>
+    /// The maximum number of batches in flight. With only one, the leader would be idle while its answer travels to the client.
+    /// </summary>
     public const int InFlightMax = 2;
 
     /// <summary>The number of waiting commands, or their bytes, from which <see cref="HasGathered"/> holds.</summary>
     private const int GatheredMax = 128;
     private const int GatheredBytesMax = 256 << 10;
 
-    /// <summary>If a batch takes longer, the cluster is far away or slow, and the next one does not wait for it.</summary>
+    /// <summary>
+    /// If a batch takes longer than this, the cluster counts as distant or slow, and the next batch starts without waiting for the answer.
+    /// </summary>
     private static readonly TimeSpan s_nearMax = TimeSpan.FromMilliseconds(10);
 
     private readonly WorkQueue _continuations = new();
 
-    // Batches whose callers are being resumed. Most of these send their next command at once, so a small batch waits for them.
+    // The number of batches whose callers are being resumed. Most of these callers send their next command at once, so a small batch waits
+    // for them.
     private int _resuming;
 
     // The thread that is starting a batch. It must not run the code of callers, because no other batch can start meanwhile.
@@ -54,14 +59,16 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// </summary>
     private bool IsWorthAnotherBatch => !(_isJoined && _isNear) || HasGathered || Time.GetElapsedTime(_startedAt) >= s_nearMax;
 
-    /// <summary>Whether so much waits that the work for its commands outweighs the fixed cost of a batch.</summary>
+    /// <summary>Whether enough commands are waiting to justify the fixed cost of another batch.</summary>
     /// <remarks>
     /// Take 256 callers in a loop. If all shared one batch, the cluster would be idle while they resume, and they would be idle while it
     /// replicates. So the first 128 leave as soon as they are back, and from then on the two halves take turns.
     /// </remarks>
     private bool HasGathered => Waiting >= GatheredMax || WaitingBytes >= GatheredBytesMax;
 
-    /// <summary>Sends a command, alone or together with others. After a cancellation, it may still be in use.</summary>
+    /// <summary>
+    /// Sends a command, alone or together with others. After a cancellation, a batch may still be using the command object.
+    /// </summary>
     public virtual ValueTask<TStatus> JoinAsync(TCommand command, CancellationToken cancellationToken)
     {
         (command.Cancellation, command.Trace) = (cancellationToken, Activity.Current);

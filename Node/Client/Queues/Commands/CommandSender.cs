@@ -27,7 +27,8 @@ internal abstract class CommandSender<TStatus>
     private static readonly TimeSpan s_refusedMax = TimeSpan.FromSeconds(1.5);
 
     /// <summary>
-    /// How long the last attempt may outlast <see cref="OutageMax"/>. A live node gives its reason in this time.
+    /// How long the last attempt may outlast <see cref="OutageMax"/>. This is long enough for a running node to report why the command
+    /// fails.
     /// </summary>
     private static readonly TimeSpan s_lastAnswerMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
@@ -58,14 +59,14 @@ internal abstract class CommandSender<TStatus>
         /// <summary>No attempt has taken effect. The caller can safely repeat the command.</summary>
         None,
 
-        /// <summary>An attempt may have taken effect. Only a reply to the same number can tell.</summary>
+        /// <summary>An attempt may have taken effect. Only resending the command with the same number can reveal the outcome.</summary>
         Unknown,
 
-        /// <summary>The command is idempotent, so it does not matter.</summary>
+        /// <summary>The command is idempotent, so it does not matter whether an attempt has taken effect.</summary>
         Harmless,
     }
 
-    /// <summary>After this time, a command is not sent again.</summary>
+    /// <summary>How long a command is retried during an outage.</summary>
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
     /// <summary>Whether a command can be sent without waiting for a session.</summary>
@@ -77,7 +78,7 @@ internal abstract class CommandSender<TStatus>
     /// </summary>
     public bool KeepsOrder => HasSession && !_target.IsRerouting;
 
-    /// <summary>What a command waits for, in the message of a timeout.</summary>
+    /// <summary>Describes what a command waits for. The text is used in timeout messages.</summary>
     protected abstract string Awaited { get; }
 
     /// <summary>Sends a command until it is committed, or the deadline has passed. This is the retry loop of the write path.</summary>
@@ -191,7 +192,7 @@ internal abstract class CommandSender<TStatus>
     /// </summary>
     private Task<ulong> OpenSessionAsync() => OpenSessionAsync(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
-    /// <summary>What the attempts of one command have shown, and when they end.</summary>
+    /// <summary>Tracks the failed attempts of one command, and decides when to stop retrying.</summary>
     private struct Attempts(CommandSender<TStatus> sender, bool isIdempotent)
     {
         private readonly long _started = Stopwatch.GetTimestamp();

@@ -60,7 +60,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
         return new(WaitAsync(waiter, cancellationToken));
     }
 
-    /// <summary>Gives a place to the next command.</summary>
+    /// <summary>Frees a reply slot (place), so that the next command can use it.</summary>
     public void Release(Place place)
     {
         lock (_gate)
@@ -139,7 +139,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
         }
         catch (Exception failure)
         {
-            // Without a quorum, no session can be opened.
+            // Opening fails, for example, without a quorum. Pass the failure on to all waiting commands.
             FailWaiters(failure);
         }
     }
@@ -185,7 +185,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     }
 
     /// <summary>
-    /// A slot for one reply in a command session, and the number of the next command that uses it. Only one command at a time does.
+    /// A slot for one reply in a command session, and the number of the next command that uses it. Only one command at a time uses a slot.
     /// </summary>
     internal readonly record struct Place(Opened Session, ulong Number);
 }

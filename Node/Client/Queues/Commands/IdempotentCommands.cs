@@ -3,7 +3,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Sends commands with idempotency keys. A repeat from any client gets the reply to the first.</summary>
+/// <summary>Sends commands with idempotency keys. If any client repeats a command with the same key, it gets the original reply.</summary>
 internal static class IdempotentCommands
 {
     /// <summary>
@@ -51,7 +51,8 @@ internal static class IdempotentCommands
         }
         catch (WetwareException failure) when (isConsuming && failure.Reason == FailureReason.Exhausted)
         {
-            // There is no room for the idempotency record. Leases, acks and purges are what frees room, so they are sent again without one.
+            // There is no room for the idempotency record. Leases, acks and purges are what frees room, so they are sent again without a
+            // record.
         }
 
         return await RouteAsync(commands, command, key with { Lifetime = TimeSpan.Zero }, stop).ConfigureAwait(false);
@@ -59,8 +60,9 @@ internal static class IdempotentCommands
 
     private static async Task<QueueReply> RouteAsync(PinnedCommands commands, QueueCommand given, Idempotency key, CancellationToken stop)
     {
-        // The idempotency record may be in a group that had the queue before a split. An ack first skips those groups, so that it does not
-        // wait for them. If the ack was recorded in one of them, its lease has ended, and the reply LeaseLost starts the full search.
+        // The idempotency record may be in a group that had the queue before a split. The first attempt of an ack skips those groups, so
+        // that it does not wait for them. If the ack was recorded in one of them, its lease has ended, and the reply LeaseLost starts the
+        // full search.
         var searchesFormerGroups = !IsSettlement(given);
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {

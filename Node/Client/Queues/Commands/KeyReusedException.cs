@@ -3,7 +3,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>The idempotency key belongs to another request. This one had no effect.</summary>
+/// <summary>Thrown if an idempotency key was already used for a different request. The new request had no effect.</summary>
 internal sealed class KeyReusedException(QueueId place)
     : WetwareException(FailureReason.Conflict, "the idempotency key was used for another request")
 {

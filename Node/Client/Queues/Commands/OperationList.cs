@@ -13,7 +13,7 @@ internal sealed class OperationList
     public const int FewMax = 8;
 
     /// <summary>
-    /// The most idle lists that are kept. Each can take a megabyte, so there is one shared pool, not one for each thread.
+    /// The maximum number of idle lists that are kept. Each can take a megabyte, so there is one shared pool, not one for each thread.
     /// </summary>
     private const int KeptMax = 16;
 

@@ -4,7 +4,9 @@ using Wetware.Protocol;
 
 namespace Wetware.Client;
 
-/// <summary>What the write path needs of a command, for queues and for the state machines of applications alike.</summary>
+/// <summary>
+/// The base class of a command that is being batched, sent and retried, for queues and for application state machines alike.
+/// </summary>
 /// <typeparam name="TStatus">The status of its reply.</typeparam>
 internal abstract class PendingCommand<TStatus> : Completion<TStatus>
 {

@@ -134,7 +134,7 @@ internal sealed class PinnedCommands : IQueueCommands
             cancellationToken
         );
 
-    /// <summary>Waits until a queue has had a message at an offset, or until the time is over. Writes nothing to the log.</summary>
+    /// <summary>Waits until a message has been published at an offset, or until the time is over. Writes nothing to the log.</summary>
     /// <exception cref="WetwareException">The session does not include the queues, or all nodes are lost.</exception>
     public Task<bool> AwaitOffsetAsync(QueueId queue, ulong offset, TimeSpan time, CancellationToken cancellationToken) =>
         _source.CallAsync(
@@ -346,7 +346,7 @@ internal sealed class PinnedCommands : IQueueCommands
             }
             catch (WetwareException failure) when (failure.Reason == FailureReason.Storage)
             {
-                // Its lease expires, and counts as an attempt. The other messages are delivered.
+                // The message is damaged, so skip it and deliver the others. Its lease expires, which counts as a failed attempt.
                 damaged.Add(failure);
             }
         }

@@ -72,7 +72,9 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     /// </summary>
     public ReadOnlyMemory<byte> Reply { get; private set; }
 
-    /// <summary>Bytes of the payloads, keys and headers of <see cref="Operations"/>. No limit has been checked yet.</summary>
+    /// <summary>
+    /// Bytes of the payloads, keys and headers of <see cref="Operations"/>. The size has not been checked against any limit.
+    /// </summary>
     public long Bytes
     {
         get
@@ -188,7 +190,8 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     }
 
     /// <summary>
-    /// Adds the trace context of a span to the headers of the messages that the command publishes. Has no effect once it has added one.
+    /// Adds the trace context of a span to the headers of the messages that the command publishes. Further calls have no effect once a
+    /// context has been added.
     /// </summary>
     public void AddTrace(Activity trace)
     {
@@ -361,13 +364,13 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     /// </summary>
     private enum Runs : byte
     {
-        /// <summary>No attempt has used it.</summary>
+        /// <summary>No attempt has used the compact encoding.</summary>
         None,
 
-        /// <summary>An attempt has used it.</summary>
+        /// <summary>An attempt has used the compact encoding.</summary>
         Sent,
 
-        /// <summary>The group has refused it, so all further attempts use the plain encoding.</summary>
+        /// <summary>The group has refused the compact encoding, so all further attempts use the plain encoding.</summary>
         Refused,
     }
 }

@@ -76,7 +76,7 @@ public sealed class QueueCommands : IQueueCommands
             }
             catch (WetwareException failure) when (commands.Session.HasEnded && IncarnationException.HasCaused(failure))
             {
-                // The names mean the same in the next incarnation.
+                // The cluster was restored or recovered. Queue names stay valid, so run the work again.
             }
         }
     }

@@ -8,10 +8,12 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class QueueLabels
 {
-    /// <summary>The most queues that get their own label. Further ones are labelled <see cref="Others"/>.</summary>
+    /// <summary>The maximum number of queues that get their own label. Further ones are labelled <see cref="Others"/>.</summary>
     private const int LabelsMax = 100;
 
-    /// <summary>The most queues and partitions whose label is cached. The label of any further one is computed each time.</summary>
+    /// <summary>
+    /// The maximum number of queues and partitions whose label is cached. The label of any further one is computed each time.
+    /// </summary>
     private const int RememberedMax = 1_024;
 
     private const string Others = "_OTHER";

@@ -51,8 +51,8 @@ internal sealed class QueueMoves(ISessionSource source)
             Timeout = source.OutageMax,
             HasJitter = false,
         };
-        // Concurrent callers share one request for the moves of a group. The first may have been sent before the move, so there are at
-        // least two rounds before a queue counts as unknown.
+        // Concurrent callers share one request for the moves of a group. The request that this caller joins first may have been sent before
+        // the move, so there are at least two rounds before a queue counts as unknown.
         for (var (round, isLast) = (0, false); !isLast && !queues.Any(_next.ContainsKey); round++)
         {
             if (status == QueueStatus.QueueMoving && !await retry.TryAgainAsync(cancellationToken).ConfigureAwait(false))

@@ -83,7 +83,8 @@ internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
                 && release.LevelMax < ClusterLevel.Max
             )
         {
-            // An older node reports a command that it does not know as invalid. So the message names both releases.
+            // An older node reports a command that it does not know as invalid. So the error names the releases of both the client and the
+            // node.
             throw RpcException.From(
                 new WetwareException(
                     refusal.Reason,

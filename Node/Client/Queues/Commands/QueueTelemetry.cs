@@ -22,7 +22,8 @@ internal sealed class QueueTelemetry
     private readonly QueueLabels _publisherLabels = new();
 
     /// <summary>
-    /// The metric labels of consumed queues. They have their own limit, so that publishing to many queues does not use up the names.
+    /// The metric labels of consumed queues. They have their own limit, so that publishing to many queues does not use up the labels that
+    /// consumers need.
     /// </summary>
     public QueueLabels ConsumerLabels { get; } = new();
 
@@ -43,7 +44,7 @@ internal sealed class QueueTelemetry
 
     private static bool IsWatched => WetwareTelemetry.Activities.HasListeners() || Duration.Enabled || Sent.Enabled || Consumed.Enabled;
 
-    /// <summary>Names a command; null if it is not measured, or telemetry has no listener.</summary>
+    /// <summary>Returns the telemetry name of a command; null if such commands are not measured, or telemetry has no listener.</summary>
     public static QueueOperationName? NameIfWatched(PooledCommand command) => IsWatched ? QueueOperationName.Of(command) : null;
 
     /// <summary>Remembers the name of a queue for its spans and metrics.</summary>

@@ -15,10 +15,10 @@ namespace Wetware.Client;
 internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allInFlight)
     : CommandBatcher<PooledCommand, QueueStatus>(allInFlight)
 {
-    /// <summary>The most operations in a batch. The state machine applies that many in a fraction of a millisecond.</summary>
+    /// <summary>The maximum number of operations in a batch. The state machine applies that many in a fraction of a millisecond.</summary>
     private const int OperationsMax = 512;
 
-    /// <summary>Bytes of payloads in a batch. A larger transaction is sent alone.</summary>
+    /// <summary>The maximum bytes of payloads in a batch. A larger transaction is sent alone.</summary>
     private const int PayloadBytesMax = 256 << 10;
 
     // The hashes of the keys of the batch that is being formed.

@@ -12,12 +12,14 @@ namespace Wetware.Client;
 internal sealed class HandlerPool : IDisposable
 {
     /// <summary>
-    /// The most handlers that can run on past their timeouts without counting against the concurrency. Further ones still count, so the
-    /// consumer eventually gets stuck.
+    /// The maximum number of handlers that can keep running after their timeouts without counting against the concurrency limit. Any
+    /// further hung handlers do count, so the consumer eventually gets stuck.
     /// </summary>
     private const int HungMax = 64;
 
-    /// <summary>How long interrupted handlers and the last acks can take. Then their leases expire by themselves.</summary>
+    /// <summary>
+    /// How long a stopping consumer waits for cancelled handlers and the last acks. After that, their leases are left to expire.
+    /// </summary>
     private static readonly TimeSpan s_interruptMax = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
@@ -68,7 +70,7 @@ internal sealed class HandlerPool : IDisposable
     /// <summary>Catches exceptions from callbacks. Such an exception stops the consumer, which then throws it.</summary>
     public Guard Guard { get; }
 
-    /// <summary>Cancelled when no more handlers start.</summary>
+    /// <summary>Cancelled when the consumer stops. No handler starts after that.</summary>
     public CancellationToken Stopping { get; }
 
     public bool IsStopping => Stopping.IsCancellationRequested;
@@ -115,8 +117,8 @@ internal sealed class HandlerPool : IDisposable
         {
             lock (_gate)
             {
-                // Also limit the messages whose ack is in flight: as many again as the capacity, or none if messages are taken one
-                // at a time.
+                // Also limit all held messages, including those whose ack is in flight, to twice the capacity. With a capacity of 1, the
+                // ack must finish before the next lease.
                 var unacked = (Capacity == 1 ? 1 : 2 * Capacity) - (_all.Count - _free.Count);
                 var room = Math.Min(Capacity - _running - _waiting.Count, unacked);
                 return _isStalled || _waiting.Count > Options.Prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
@@ -244,7 +246,7 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
-    /// <summary>Called when a handler has returned. The next one does not wait for its ack.</summary>
+    /// <summary>Called when a handler has returned. The next handler starts without waiting for the message's ack.</summary>
     public void OnHandled()
     {
         lock (_gate)

@@ -39,7 +39,7 @@ internal sealed class HandlerSlot
     /// <summary>The lease of the slot's message; null while the slot is free.</summary>
     public Lease? Lease { get; set; }
 
-    /// <summary>Changes when a handler returns.</summary>
+    /// <summary>A counter that changes when a handler returns, so that a message that is used afterwards can be detected.</summary>
     public int Version => _version;
 
     /// <summary>Makes the lease for a message, with a copy of its bytes.</summary>
@@ -57,7 +57,7 @@ internal sealed class HandlerSlot
         lease?.Begin(source.Binding, source.Renewer, copy);
         lease ??= new(source.Binding, source.Renewer, copy);
 
-        // An idle slot must not keep a large payload.
+        // Reuse the lease only if it uses the slot's own buffer. Otherwise, an idle slot would keep a large payload alive.
         _reusable = buffer == _buffer ? lease : null;
         return lease;
     }

@@ -59,7 +59,9 @@ internal readonly struct HandlerTelemetry
         }
     }
 
-    /// <summary>The span continues the trace of the publisher. It has a link too, which is what the conventions ask for.</summary>
+    /// <summary>
+    /// The span continues the trace of the publisher. It also links to the publisher's span, as OpenTelemetry's conventions require.
+    /// </summary>
     private static Activity? StartSpan(Lease lease)
     {
         var headers = lease.TraceCarrier;

@@ -1,9 +1,9 @@
 namespace Wetware.Client;
 
-/// <summary>Whoever has a lease that a <see cref="LeaseRenewer"/> extends.</summary>
+/// <summary>The holder of a lease that a <see cref="LeaseRenewer"/> extends.</summary>
 internal interface ILeaseHolder
 {
-    /// <summary>Called under the renewer's lock, so it must run no code of users.</summary>
+    /// <summary>Called when the lease is lost. Runs under the renewer's lock, so it must not call user code.</summary>
     void OnLost();
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Wetware.Client;
 /// <summary>
 /// Extends the leases of one consumer from one timer, each no later than after a third of its visibility timeout. It refers to their
 /// holders weakly, so a lease that the program can no longer reach expires after the next garbage collection. A lease that could not be
-/// extended in its whole time counts as lost. Safe for concurrent use.
+/// extended within a whole visibility timeout counts as lost. Safe for concurrent use.
 /// </summary>
 /// <param name="commands">Extends the leases.</param>
 /// <param name="queue">Their queue.</param>
@@ -20,8 +20,8 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     private readonly Lock _gate = new();
 
     /// <summary>
-    /// The leases that are being extended. Invariant: the timer exists while there are any. It also frees the weak handles of
-    /// leases that nobody removes.
+    /// The leases that are being extended. Invariant: the timer exists while there are any. The timer also frees the weak handles of leases
+    /// that nobody removes.
     /// </summary>
     private readonly Dictionary<LeaseToken, Entry> _leases = [];
     private ITimer? _timer;
@@ -208,7 +208,8 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
 
     private async Task OnTimerAsync(Guard guard)
     {
-        // Also extend leases that are not due yet, down to a sixth of the timeout in age, so that the timer fires less often.
+        // Also extend leases that are not due yet but are at least a sixth of the visibility timeout old, so that the timer fires less
+        // often.
         await RenewAsync(visibility / 6).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         guard.Run(ScheduleNext);
     }
@@ -272,7 +273,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         }
         catch (Exception failure) when (failure is WetwareException or ObjectDisposedException or OperationCanceledException)
         {
-            // A lease can outlive its client.
+            // The extension got no reply. That includes a disposed client, because a lease can outlive its client.
             return null;
         }
     }

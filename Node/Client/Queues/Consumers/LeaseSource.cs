@@ -26,7 +26,7 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
     /// <summary>What <see cref="FillAsync"/> has leased.</summary>
     public PrefetchedLeases Waiting { get; } = new(options.Visibility);
 
-    /// <summary>Leases that have not ended stay valid.</summary>
+    /// <summary>Stops leasing. Leases that are still held stay valid, and continue to be renewed.</summary>
     public void Dispose()
     {
         Waiting.Dispose();
@@ -41,7 +41,8 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
         await Waiting.ReleaseAsync().ConfigureAwait(false);
         if (Renewer?.Leave() == true)
         {
-            // Make the caller resume in a new stack frame. A dead slot in its old frame could keep a forgotten lease from being collected.
+            // Make the caller resume in a new stack frame. A stale local variable in its old frame could keep a forgotten lease from being
+            // garbage-collected.
             await Task.Delay(1).ConfigureAwait(false);
         }
     }

@@ -5,7 +5,10 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Client;
 
-/// <summary>The reply to a consumer's last lease command. The bytes of its messages are valid until the next one. Reused.</summary>
+/// <summary>
+/// The reply to a consumer's last lease command. The bytes of its messages are valid until the next lease command, which reuses this
+/// object.
+/// </summary>
 internal sealed class LeasedBatch
 {
     private PooledCommand? _command;

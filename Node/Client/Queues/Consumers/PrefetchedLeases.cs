@@ -7,7 +7,7 @@ namespace Wetware.Client;
 /// The leases that a consumer has prefetched but not yet yielded. They go back to their queue if the consumer takes none for a while. Safe
 /// for concurrent use.
 /// </summary>
-/// <param name="patience">How long the consumer may take none.</param>
+/// <param name="patience">How long the consumer may go without taking a lease before the leases are returned.</param>
 internal sealed class PrefetchedLeases(TimeSpan patience) : IDisposable
 {
     private readonly Lock _gate = new();

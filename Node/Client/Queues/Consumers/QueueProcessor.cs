@@ -11,9 +11,9 @@ namespace Wetware.Client;
 internal static class QueueProcessor
 {
     /// <summary>
-    /// After an empty lease, this many partly filled leases are followed by a wait for messages instead of another lease. A
-    /// consumer that keeps up with its queue would otherwise commit an empty lease after each batch. For a consumer that is behind,
-    /// the wait costs a round trip.
+    /// Once a lease command has returned no messages, the consumer assumes that it has caught up. For this many partly filled batches, it
+    /// then waits for new messages before it leases again. That avoids committing an empty lease command after each batch, but costs a
+    /// round trip if the consumer is in fact behind.
     /// </summary>
     private const int EarlyWaitsMax = 16;
 
@@ -94,7 +94,7 @@ internal static class QueueProcessor
             }
             catch (OperationCanceledException) when (pool.IsStopping)
             {
-                // This is the usual end.
+                // The consumer was told to stop, which is the normal way for it to end.
             }
             finally
             {
@@ -110,7 +110,8 @@ internal static class QueueProcessor
         using var late = new CancellationTokenSource();
         using var stopping = pool.Guard.Register(() => late.CancelAfter(s_lastLeaseMax), pool.Stopping);
 
-        // How long the next message has needed an idle consumer without any lease of this consumer ending.
+        // Some messages are leased only to a consumer that holds no others. This is how long such a message has blocked this consumer,
+        // counted since one of the consumer's leases last ended.
         var blocked = TimeSpan.Zero;
         var earlyWaits = 0;
         while (!pool.IsStopping)

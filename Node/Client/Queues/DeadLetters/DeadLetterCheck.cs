@@ -3,7 +3,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Finds dead-letter settings under which no message can move.</summary>
+/// <summary>Finds settings that prevent messages from moving to a dead-letter queue.</summary>
 internal static class DeadLetterCheck
 {
     /// <summary>Returns a warning for each reason why dead letters cannot move from a queue, or to it.</summary>

@@ -19,7 +19,7 @@ internal sealed class DeadLetterSearch
 
     public QueueBinding Binding { get; }
 
-    /// <summary>After the last page, the number of messages in the dead-letter queue that name no source.</summary>
+    /// <summary>After the last page, the number of messages in the dead-letter queue that have no recorded source queue.</summary>
     public long Unrecorded { get; private set; }
 
     public static async Task<DeadLetterSearch> BeginAsync(MessageQueue queue, CancellationToken stop)

@@ -60,7 +60,7 @@ internal sealed class Redrive(QueueBinding binding)
                 return;
             }
 
-            // Someone else has retried or removed some of them.
+            // Another caller has retried or removed some of these dead letters. Keep only those that are still dead, and try again.
             var scan = QueueQuery.Scan(binding.Id, offsets[0], QueueLimits.ScanCountMax, deadOnly: true);
             var answer = await binding.Commands.QueryAsync(scan, stop).ConfigureAwait(false);
             var dead = answer.Entries.Select(static message => message.Offset).ToHashSet();

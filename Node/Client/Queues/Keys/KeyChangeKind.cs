@@ -16,8 +16,8 @@ public enum KeyChangeKind
     Reset,
 
     /// <summary>
-    /// All keys after a reset have been listed, and changes follow. It has no key, and the revision of the listing. Only <see
-    /// cref="KeyClient.ListAndWatchAsync"/> yields it.
+    /// All keys after a reset have been listed, and changes follow. This marker has no key; its revision is that of the listing. Only
+    /// <see cref="KeyClient.ListAndWatchAsync"/> yields it.
     /// </summary>
     Listed,
 }

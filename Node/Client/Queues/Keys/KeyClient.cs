@@ -32,10 +32,15 @@ public sealed class KeyClient : IKeyClient
 
     internal SessionOwner? Owner => _commands.Current.Session.Owner;
 
-    /// <summary>The <see cref="QueueQuery.Window"/> of its watches.</summary>
+    /// <summary>
+    /// For a lock's waiter: its fencing token, and the number of waiters ahead of it that it needs to see. Watches may then omit the
+    /// changes that do not concern this waiter.
+    /// </summary>
     internal (ulong Token, ushort Ahead) Window { get; init; }
 
-    /// <summary>The same keys, for a caller that handles outages itself: a watch fails when a read would.</summary>
+    /// <summary>
+    /// The same keys, for a caller that handles outages itself: a watch throws during an outage, as a read does, instead of waiting.
+    /// </summary>
     internal KeyClient FailingInOutages => new(_commands, _group, _isStale) { Window = Window, FailsInOutages = true };
 
     private bool FailsInOutages { get; init; }
@@ -189,8 +194,8 @@ public sealed class KeyClient : IKeyClient
     }
 
     /// <summary>
-    /// Returns a key, or null if it has expired, for a caller that cannot check the deadline itself. A key that only the grace period after
-    /// a long stop keeps counts as expired.
+    /// Returns a key, or null if it has expired, for a caller that cannot check the deadline itself. After a long downtime, the cluster
+    /// keeps overdue keys for a grace period; these count as expired too.
     /// </summary>
     /// <remarks>
     /// The cluster's clock advances only with commands, so a read just after a restart sees the time of the stop. If this host's clock says
@@ -268,7 +273,8 @@ public sealed class KeyClient : IKeyClient
     }
 
     /// <summary>
-    /// Waits for the next changes. An empty answer is confirmed by a quorum, because a replica that no leader reaches also sees no changes.
+    /// Waits for the next changes. An empty answer is confirmed by a quorum, because a replica that is cut off from its leader would also
+    /// report no changes.
     /// </summary>
     private async Task<QueueAnswer> NextChangesAsync(PinnedCommands commands, byte[] prefix, ulong from, CancellationToken stop)
     {

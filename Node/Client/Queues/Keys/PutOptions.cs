@@ -8,7 +8,7 @@ public readonly record struct PutOptions
     /// </summary>
     public ulong? ExpectedRevision { get; init; }
 
-    /// <summary>The time after which the key is deleted; zero for never. Another write starts it again.</summary>
+    /// <summary>The time after which the key is deleted; zero for never. Each write restarts this time.</summary>
     public TimeSpan TimeToLive { get; init; }
 
     /// <summary>

@@ -15,7 +15,7 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
     private readonly Retry _retry = new(Patience);
     private readonly LeaseSource _source = new(partition, options);
 
-    /// <summary>Completes when the partition should get a turn.</summary>
+    /// <summary>Completes when the consumer should lease from this partition again.</summary>
     public Task Due { get; private set; } = Task.CompletedTask;
 
     /// <summary>Why the partition's Raft group has not answered for a long time; null if it answers.</summary>

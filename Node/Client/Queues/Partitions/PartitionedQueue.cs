@@ -12,7 +12,7 @@ namespace Wetware.Client;
 /// </summary>
 public sealed class PartitionedQueue : IMessageQueue
 {
-    /// <summary>Partitions of a queue. Each counts as one of the cluster's queues.</summary>
+    /// <summary>The maximum number of partitions of a queue. Each counts as one of the cluster's queues.</summary>
     public const int PartitionsMax = 128;
 
     private readonly KeyClient _keys;
@@ -83,7 +83,7 @@ public sealed class PartitionedQueue : IMessageQueue
             ? only.ConsumeAsync(options, cancellationToken)
             : ShareAsync(options ?? ConsumeOptions.Default, cancellationToken);
 
-    /// <summary>Leases from each partition in turn until the share changes.</summary>
+    /// <summary>Leases from each partition in turn until the set of partitions that is assigned to this consumer changes.</summary>
     private static async IAsyncEnumerable<Lease> LeaseAsync(
         MessageQueue[] share,
         Task changed,

@@ -11,15 +11,18 @@ namespace Wetware.Client;
 /// <param name="time">The clock.</param>
 internal sealed class StickyPartitioner(int count, Func<bool> isSpread, TimeProvider time)
 {
-    /// <summary>The most consecutive messages for one partition. They fill a few commands.</summary>
+    /// <summary>The maximum number of consecutive messages for one partition, which is enough to fill a few commands.</summary>
     private const int RunMax = 1_024;
 
-    /// <summary>How long a round takes at most at a steady rate, so that no consumer waits long for its turn.</summary>
+    /// <summary>
+    /// The maximum duration of a round through all partitions at a steady publishing rate, so that no partition's consumer waits long for
+    /// messages.
+    /// </summary>
     private static readonly TimeSpan s_round = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
 
-    // Starts anywhere, so that publishers of a single message do not all choose the first partition.
+    // Start at a random partition, so that publishers of a single message do not all choose the first partition.
     private int _first = RandomNumberGenerator.GetInt32(count);
     private long _roundAt = time.GetTimestamp();
     private long _total;
