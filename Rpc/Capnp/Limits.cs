@@ -4,8 +4,8 @@ namespace Wetware.Capnp;
 public static class Limits
 {
     /// <summary>
-    /// Words (8 bytes) that can be read from one message, including repeated reads: 64 MiB, as in the C++ implementation. Reading more
-    /// throws.
+    /// The maximum number of words (8 bytes) that can be read from one message, including repeated reads: 64 MiB, as in the C++
+    /// implementation. Reading more throws.
     /// </summary>
     public const long TraversalWordsMax = 8 * 1024 * 1024;
 
@@ -18,12 +18,15 @@ public static class Limits
     /// </summary>
     public const int BuilderNestingMax = 1024;
 
-    /// <summary>Segments of a received message. It limits the size of the segment table. A message with more is malformed.</summary>
+    /// <summary>
+    /// The maximum number of segments in a received message. It limits the size of the segment table. A message with more is malformed.
+    /// </summary>
     public const int SegmentsMax = 512;
 
     /// <summary>
-    /// Bytes of the text or JSON form of one message, and of a message that is parsed from text: the same as for a received message.
-    /// Exceeding it throws, because a few bytes in one form can expand to many in the other. A codec's caller can pass another limit.
+    /// The maximum size in bytes of the text or JSON form of one message, and of a message that is parsed from text: the same as for a
+    /// received message. Exceeding it throws, because a few bytes in one form can expand to many in the other. A codec's caller can pass
+    /// another limit.
     /// </summary>
     public const long TextBytesMax = TraversalWordsMax * 8;
 
@@ -36,25 +39,30 @@ public static class Limits
     internal const int FirstSegmentBytes = 8 * 1024;
 
     /// <summary>
-    /// Bytes of the largest further segment, unless one object is larger. Each segment is twice as large as the one before, up to this
-    /// size.
+    /// The maximum size in bytes of each segment after the first, unless one object is larger. Each segment is twice as large as the one
+    /// before, up to this size.
     /// </summary>
     internal const int NextSegmentBytesMax = 16 * 1024 * 1024;
 
     /// <summary>The most bytes that a reader or builder keeps for its next message. The rest returns to the array pool.</summary>
     internal const int RetainedBytesMax = 1024 * 1024;
 
-    /// <summary>Words of the largest segment. Positions are 32-bit byte offsets into an array. Allocating a larger one throws.</summary>
+    /// <summary>
+    /// The maximum size of a segment in words, because positions are 32-bit byte offsets into an array. Allocating a larger segment throws.
+    /// </summary>
     internal const int SegmentWordsMax = 0x7FFF_FFC0 / 8;
 
-    /// <summary>Elements of the longest list. A pointer has 29 bits for the count. Creating a longer one throws.</summary>
+    /// <summary>
+    /// The maximum number of elements in a list, because a pointer has 29 bits for the count. Creating a longer list throws.
+    /// </summary>
     internal const int ListElementsMax = (1 << 29) - 1;
 
-    /// <summary>Capabilities in one message, far more than any use needs. Adding another one throws.</summary>
+    /// <summary>The maximum number of capabilities in one message, far more than any use needs. Adding another one throws.</summary>
     internal const int CapabilitiesMax = 1 << 20;
 
     /// <summary>
-    /// Fields of a struct, values of an enum, methods of an interface: ordinals have 16 bits. A schema that declares more is malformed.
+    /// The maximum number of fields of a struct, values of an enum, or methods of an interface, because ordinals have 16 bits. A schema
+    /// that declares more is malformed.
     /// </summary>
     internal const int SchemaMembersMax = 1 << 16;
 

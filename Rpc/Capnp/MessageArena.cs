@@ -20,7 +20,7 @@ public abstract class MessageArena : IDisposable
     /// <summary>The number of segments.</summary>
     public int SegmentCount { get; private protected set; }
 
-    /// <summary>Words that may still be read.</summary>
+    /// <summary>The number of words that may still be read before the traversal limit is exceeded.</summary>
     public long RemainingWords
     {
         get => _budgetWords;
@@ -49,7 +49,7 @@ public abstract class MessageArena : IDisposable
     /// <param name="disposing">True unless run by a finalizer.</param>
     protected abstract void Dispose(bool disposing);
 
-    /// <summary>Counts words that are about to be read.</summary>
+    /// <summary>Charges words that are about to be read to the traversal limit.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Charge(int words)
     {

@@ -30,7 +30,7 @@ public sealed class MessageReader : MessageArena
     }
 
     /// <summary>The root pointer.</summary>
-    /// <exception cref="DecodeException">The first segment is too short to hold one, or no message is open.</exception>
+    /// <exception cref="DecodeException">The first segment is too short to hold a pointer, or no message is open.</exception>
     public PointerReader Root
     {
         get
@@ -170,7 +170,7 @@ public sealed class MessageReader : MessageArena
         }
     }
 
-    /// <summary>Resets the number of words that can be read.</summary>
+    /// <summary>Resets the traversal limit, so that the message can be read again.</summary>
     public void ResetBudget() => RemainingWords = SegmentCount == 0 ? 0 : _limits.TraversalWordsMax;
 
     /// <summary>Returns a buffer that the reader owns and keeps for the next message.</summary>

@@ -15,7 +15,8 @@ internal static class Packer
 {
     private const ulong LowBits = 0x0101_0101_0101_0101UL;
 
-    // The most output of one step: a tag, its word, the run length, the longest run, and 8 spare bytes because whole words are stored.
+    // The maximum number of bytes that one packing step writes: a tag, its word, the run length, the longest run, and 8 spare bytes because
+    // whole words are stored.
     private const int StepBytesMax = 1 + 8 + 1 + (255 * 8) + 8;
     private const int SpanBytes = 8 * 1024;
 

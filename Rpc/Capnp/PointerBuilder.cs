@@ -63,7 +63,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     public T Init<T>(int count)
         where T : IListBuilder<T> => T.Init(this, count);
 
-    /// <summary>Makes a new struct of zeros and clears the old object.</summary>
+    /// <summary>Makes a new zero-initialized struct, and clears the old object.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public StructBuilder InitStruct(StructSize size) => WireBuilder.InitStruct(Live, _bytes, _position, size);
 
@@ -73,10 +73,10 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     /// </summary>
     public StructBuilder GetStruct(StructSize size) => WireUpgrade.GetStruct(Live, _position, size);
 
-    /// <summary>Makes a new list of zero scalars or null pointers and clears the old object.</summary>
+    /// <summary>Makes a new list whose elements are all zero or null, and clears the old object.</summary>
     public ListBuilder InitList(ElementSize size, int count) => WireBuilder.InitList(Live, _position, size, count);
 
-    /// <summary>Makes a new list of zero structs and clears the old object.</summary>
+    /// <summary>Makes a new list of zero-initialized structs, and clears the old object.</summary>
     public ListBuilder InitStructList(StructSize size, int count) => WireBuilder.InitStructList(Live, _position, size, count);
 
     /// <summary>The list behind the pointer, for changes in place; empty if the pointer is null.</summary>
@@ -131,7 +131,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     /// <summary>Copies text.</summary>
     public void SetText(ReadOnlySpan<char> text)
     {
-        // Most text is ASCII, so try as many bytes as characters first.
+        // Most text is ASCII, so first try to encode it with one byte per character.
         var segment = Live;
         if (text.Length < Limits.ListElementsMax)
         {

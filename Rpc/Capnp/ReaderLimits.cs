@@ -6,7 +6,9 @@ public sealed record ReaderLimits
     /// <summary>The limits of the C++ implementation.</summary>
     public static ReaderLimits Default { get; } = new();
 
-    /// <summary>Words (8 bytes) that can be read, including repeated reads. Larger messages are rejected.</summary>
+    /// <summary>
+    /// The maximum number of words (8 bytes) that can be read from one message, including repeated reads. Larger messages are rejected.
+    /// </summary>
     public long TraversalWordsMax { get; init; } = Limits.TraversalWordsMax;
 
     /// <summary>The deepest nesting of pointers. Following a deeper one throws.</summary>

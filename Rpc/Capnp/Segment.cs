@@ -25,7 +25,7 @@ internal sealed class Segment(MessageArena arena, int id)
     /// </summary>
     public ushort Generation;
 
-    /// <summary>Bytes in use.</summary>
+    /// <summary>The number of bytes in use.</summary>
     public int Length => End - Start;
 
     /// <summary>The bytes in use.</summary>

@@ -28,10 +28,10 @@ public readonly struct StructReader : IStructReader<StructReader>
         _nesting = nesting;
     }
 
-    /// <summary>Bytes of the data section.</summary>
+    /// <summary>The size of the data section in bytes.</summary>
     public int DataBytes => _dataBytes;
 
-    /// <summary>Pointers in the pointer section.</summary>
+    /// <summary>The number of pointers in the pointer section.</summary>
     public int PointerCount => _pointers;
 
     /// <summary>The size of the struct in the message.</summary>

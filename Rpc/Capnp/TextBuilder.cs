@@ -12,7 +12,7 @@ public readonly struct TextBuilder : IPointerBuilder<TextBuilder>
     /// <summary>The bytes, without the NUL at the end.</summary>
     public ReadOnlySpan<byte> Utf8 => _bytes.Length == 0 ? default : _bytes.Span[..^1];
 
-    /// <summary>Bytes, without the NUL at the end.</summary>
+    /// <summary>The length in bytes, without the NUL at the end.</summary>
     public int Length => Math.Max(0, _bytes.Length - 1);
 
     /// <inheritdoc/>

@@ -17,7 +17,7 @@ public readonly struct TextReader : IPointerReader<TextReader>, IEquatable<strin
     /// <summary>The bytes, without the NUL at the end, for use across await.</summary>
     public ReadOnlyMemory<byte> Memory => _bytes.Memory;
 
-    /// <summary>Bytes, without the NUL at the end.</summary>
+    /// <summary>The length in bytes, without the NUL at the end.</summary>
     public int Length => _bytes.Length;
 
     /// <summary>Whether the text is empty.</summary>

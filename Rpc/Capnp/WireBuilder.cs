@@ -166,7 +166,7 @@ internal static class WireBuilder
         return pointer;
     }
 
-    /// <summary>The words of the object behind a pointer, including the tag word of a list of structs.</summary>
+    /// <summary>The size in words of the object behind a pointer, including the tag word of a list of structs.</summary>
     public static int WordsOf(WirePointer pointer) =>
         pointer.Kind switch
         {

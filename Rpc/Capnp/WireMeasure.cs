@@ -3,7 +3,7 @@ namespace Wetware.Capnp;
 /// <summary>Measures the size that a copy of an object would have. The limits for reading apply.</summary>
 internal static class WireMeasure
 {
-    /// <summary>The words of all objects behind a pointer.</summary>
+    /// <summary>The total size in words of all objects behind a pointer.</summary>
     public static long Words(PointerReader pointer) =>
         pointer.Kind switch
         {
@@ -12,7 +12,7 @@ internal static class WireMeasure
             _ => 0,
         };
 
-    /// <summary>The words of a struct and all objects behind it.</summary>
+    /// <summary>The total size in words of a struct and all objects behind it.</summary>
     public static long Words(StructReader source)
     {
         var words = (long)source.StructSize.TotalWords;

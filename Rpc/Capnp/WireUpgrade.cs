@@ -25,7 +25,8 @@ internal static class WireUpgrade
             return new StructBuilder(target, target.Bytes, start, old.DataWords << 3, old.PointerCount);
         }
 
-        // The old struct is cleared. Its children stay in place.
+        // The struct is too small for the newer schema. Move it to a larger place and clear the old one. The objects that it points to stay
+        // where they are.
         var wide = old.Union(size);
         ClearPad(segment, position);
         var moved = segment;

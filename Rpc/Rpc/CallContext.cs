@@ -112,7 +112,7 @@ public abstract class CallContext
     /// <exception cref="ObjectDisposedException">They were released.</exception>
     public PointerReader Parameters => (Params ?? throw new ObjectDisposedException(nameof(Parameters))).ContentReader;
 
-    /// <summary>Where the results go: AnyPointer.</summary>
+    /// <summary>The pointer (AnyPointer) to which the handler writes the results.</summary>
     public PointerBuilder Results => (ResultsMessage ??= NewResults()).Content;
 
     /// <summary>The parameters with their type in the schema.</summary>
@@ -141,7 +141,9 @@ public abstract class CallContext
     /// valid without a copy, until it returns the array to <see cref="ByteArrays"/>.
     /// </summary>
     /// <param name="wantedBytes">How many of those bytes the handler keeps. An array is not handed over for a small part of it.</param>
-    /// <returns>Null if the parameters are unchanged, and must be copied.</returns>
+    /// <returns>
+    /// The array; or null if it was not handed over, in which case the parameters stay valid and the handler must copy them.
+    /// </returns>
     internal byte[]? TryTakeParamsArray(int wantedBytes)
     {
         if (Params is not { } message || wantedBytes < message.SizeBytes / 2 || message.TryTakeArray() is not { } array)

@@ -9,11 +9,14 @@ namespace Wetware.Rpc;
 /// </summary>
 public sealed class CallPace
 {
-    /// <summary>The number of open calls that are not charged. Above it, each call that sets a new peak is charged once.</summary>
+    /// <summary>
+    /// The number of open calls that do not count against the rate limit. Above it, each call that sets a new peak is charged once.
+    /// </summary>
     private const int FreeCalls = 1024;
 
     /// <summary>
-    /// Open calls are also charged by size, as one call per this many bytes, because the garbage collector pauses all threads to move them.
+    /// Open calls are also charged by size, as one call per this many bytes, because the garbage collector pauses all threads while it
+    /// moves their memory.
     /// </summary>
     private const int CallBytes = 2048;
 

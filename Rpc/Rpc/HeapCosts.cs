@@ -27,7 +27,7 @@ internal static class HeapCosts
     /// <summary>An embargo: a promise whose calls are held back until earlier calls have returned through the peer.</summary>
     public const int Embargo = 384;
 
-    /// <summary>A call of this side that the peer has not answered.</summary>
+    /// <summary>An outgoing call that the peer has not answered.</summary>
     public const int Question = 768;
 
     /// <summary>A call or a Disembargo message that waits in a queue.</summary>

@@ -7,7 +7,7 @@ namespace Wetware.Rpc;
 /// <summary>
 /// Converts streaming calls to a handler into an asynchronous sequence. Items keep their order, and those that arrived before a failure are
 /// yielded before it. An item is stored when its call arrives. If the reader is slow, the call returns later, which slows the sender.
-/// Supports one reader. Invariant: one call waits for each unread item beyond the limit.
+/// Supports one reader. Invariant: for each unread item beyond the limit, one call has not returned yet.
 /// </summary>
 /// <param name="itemsMax">
 /// The number of unread items up to which calls return at once. The sender's window limits how many more can arrive.

@@ -11,7 +11,7 @@ public static class Limits
 
     /// <summary>
     /// The maximum number of capabilities in one answer that can be called before the answer arrives. Calls to further ones fail as
-    /// overloaded. Each call searches the list of them.
+    /// overloaded. The limit is needed because each pipelined call searches these capabilities linearly.
     /// </summary>
     internal const int PipelinedPathsMax = 1024;
 
@@ -34,12 +34,14 @@ public static class Limits
     public const int PipelineFieldsInterned = 32;
 
     /// <summary>
-    /// Bytes of one incoming frame with its header, unless the options set another limit. A larger frame ends the connection. Cap'n Proto's
-    /// traversal limit is the same 8 Mi words.
+    /// The maximum size in bytes of one incoming frame with its header, unless the options set another limit. A larger frame ends the
+    /// connection. Cap'n Proto's traversal limit is the same 8 Mi words.
     /// </summary>
     public const int FrameBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Segments of one incoming frame. More segments end the connection, as in the C++ implementation.</summary>
+    /// <summary>
+    /// The maximum number of segments in one incoming frame. More segments end the connection, as in the C++ implementation.
+    /// </summary>
     public const int FrameSegmentsMax = 512;
 
     /// <summary>
@@ -54,7 +56,10 @@ public static class Limits
     /// </summary>
     public const int ClusterReceiveThreadsMax = 256;
 
-    /// <summary>Bytes that are encrypted for one write. The rest follows, so a peer that does not read holds no larger copy.</summary>
+    /// <summary>
+    /// The maximum number of bytes that are encrypted for one write. This bounds the encrypted copy that is held for a peer that does not
+    /// read.
+    /// </summary>
     internal const int TlsSendBytesMax = 2 * SendBatchBytes;
 
     /// <summary>
@@ -83,12 +88,15 @@ public static class Limits
     /// </summary>
     internal const int PollerBlockedMilliseconds = 20;
 
-    /// <summary>Milliseconds without an event after which a poller without sockets ends. It outlasts the pauses of a handshake.</summary>
+    /// <summary>
+    /// A poller thread that has no sockets ends after this many milliseconds without an event. This is longer than the pauses in a
+    /// handshake.
+    /// </summary>
     internal const int PollerIdleMilliseconds = 2_000;
 
     /// <summary>
-    /// Milliseconds between keep-alives while a long frame is arriving. It is under a second, after which a cluster client looks for
-    /// another leader.
+    /// Milliseconds between keep-alives while a long frame is arriving. It must be under a second, because a cluster client looks for
+    /// another leader after a second of silence.
     /// </summary>
     internal const int KeepAliveMilliseconds = 500;
 
@@ -133,7 +141,10 @@ public static class Limits
     /// <summary>Bytes of the largest array that a pooled frame keeps. Most calls fit; larger frames use the shared array pool.</summary>
     public const int FrameBytesKept = 1024;
 
-    /// <summary>Bytes of the first segment of a message that is built, which its pool keeps. Most calls and answers fit.</summary>
+    /// <summary>
+    /// The size in bytes of the first segment of an outgoing message. The segment stays with the pooled builder, and most calls and answers
+    /// fit in it.
+    /// </summary>
     public const int MessageBytesKept = 1024;
 
     /// <summary>
@@ -146,7 +157,8 @@ public static class Limits
     public const int SendBytesDirect = 8 * 1024;
 
     /// <summary>
-    /// Buffers in one gathered write. The base library takes as many without allocating; further messages wait for the next write.
+    /// The maximum number of buffers in one gathered write. .NET sockets accept this many without allocating. Further messages wait for the
+    /// next write.
     /// </summary>
     public const int SendBuffersMax = 8;
 
@@ -154,25 +166,26 @@ public static class Limits
     public const int SendBatchBytes = 64 * 1024;
 
     /// <summary>
-    /// Calls of this side that the peer has not answered. Further calls fail as overloaded. Each takes about 1 KB until its answer arrives.
+    /// The maximum number of outgoing calls that the peer has not answered. Further calls fail as overloaded. Each takes about 1 KB until
+    /// its answer arrives.
     /// </summary>
     public const int OutstandingCallsMax = 256 * 1024;
 
     /// <summary>
-    /// Calls that a peer may have open. One more ends the connection. Their memory is limited separately. The limit is larger than
-    /// <see cref="OutstandingCallsMax"/>, because the peer's Finish messages, which close its calls, may still be in flight.
+    /// The maximum number of calls that a peer may have open. One more ends the connection. Their memory is limited separately. The limit
+    /// is larger than <see cref="OutstandingCallsMax"/>, because the peer's Finish messages, which close its calls, may still be in flight.
     /// </summary>
     public const int PeerCallsMax = 1024 * 1024;
 
     /// <summary>
-    /// Bytes of answers that this side keeps because the peer has not sent Finish for its calls. Above this, the peer's further calls fail
-    /// as overloaded. One of the largest messages fits.
+    /// The maximum bytes of answers that this side keeps because the peer has not sent Finish for its calls. Above this, the peer's further
+    /// calls fail as overloaded. A message of the maximum size fits within the limit.
     /// </summary>
     public const long HeldResultBytesMax = FrameBytesMax + InboundCallBytesMax;
 
     /// <summary>
-    /// Bytes of results that the handlers of one peer's calls build before they return: two of the largest frames. A handler that builds
-    /// more fails as overloaded.
+    /// The maximum bytes of results that local handlers may be building for one peer's calls: twice the largest frame. A handler that
+    /// exceeds it fails as overloaded.
     /// </summary>
     public const long BuildingResultBytesMax = 2L * FrameBytesMax;
 
@@ -183,8 +196,8 @@ public static class Limits
     public const int ExportsMax = OutstandingCallsMax;
 
     /// <summary>
-    /// Memory of messages for a peer that does not read, in bytes. Above this, new calls to the peer fail as overloaded, and the peer's own
-    /// calls wait. At twice this size, the connection ends.
+    /// The maximum memory of queued messages for a peer that does not read, in bytes. Above this, new calls to the peer fail as overloaded,
+    /// and the peer's own calls wait. At twice this size, the connection ends.
     /// </summary>
     public const long SendQueueBytesMax = 256L * 1024 * 1024;
 
@@ -195,11 +208,14 @@ public static class Limits
     internal const int UnsupportedMessagesMax = 16 * 1024;
 
     /// <summary>
-    /// Memory of one peer's calls in progress, in bytes. Above this, the peer's further calls wait. A small call takes about 2 KB.
+    /// The maximum memory of one peer's calls in progress, in bytes. Above this, the peer's further calls wait. A small call takes about 2
+    /// KB.
     /// </summary>
     public const long InboundCallBytesMax = 32L * 1024 * 1024;
 
-    /// <summary>Memory of one peer's waiting calls, in bytes. Above this, the peer's further calls fail as overloaded.</summary>
+    /// <summary>
+    /// The maximum memory of one peer's waiting calls, in bytes. Above this, the peer's further calls fail as overloaded.
+    /// </summary>
     public const long WaitingCallBytesMax = 64L * 1024 * 1024;
 
     /// <summary>
@@ -215,20 +231,20 @@ public static class Limits
     public const int TableSlotsDense = 4096;
 
     /// <summary>
-    /// Objects that a pool keeps for reuse, besides a few per thread. The garbage collector frees the others. A busy connection has about
-    /// as many calls open. A process with less than 1 GiB of memory keeps fewer.
+    /// The maximum number of objects that a pool keeps for reuse, besides a few per thread. The garbage collector frees the others. A busy
+    /// connection has about as many calls open. A process with less than 1 GiB of memory keeps fewer.
     /// </summary>
     public const int PooledObjectsMax = 4096;
 
-    /// <summary>Characters of an error's reason or stack that are sent. Longer text is cut.</summary>
+    /// <summary>The maximum number of characters of an error's reason or stack trace that are sent. Longer text is truncated.</summary>
     public const int ErrorTextMax = 8 * 1024;
 
     /// <summary>Bytes of a traceparent, as W3C Trace Context defines it. A text of another length is ignored.</summary>
     public const int TraceParentBytes = 55;
 
     /// <summary>
-    /// Characters of a tracestate. A longer one is dropped, and the trace continues without it. W3C Trace Context requires at least this
-    /// many.
+    /// The maximum length of a tracestate, in characters. A longer one is dropped, and the trace continues without it. W3C Trace Context
+    /// requires at least this many.
     /// </summary>
     public const int TraceStateBytesMax = 512;
 
@@ -246,7 +262,10 @@ public static class Limits
     /// </summary>
     internal const int ReceiveThreadsMax = 16;
 
-    /// <summary>Ready sockets that a shared thread takes from the system at once. The others come first in its next round.</summary>
+    /// <summary>
+    /// The maximum number of ready sockets that a poller thread takes from epoll at once. The remaining sockets come first in its next
+    /// round.
+    /// </summary>
     internal const int PolledSocketsPerRound = 256;
 
     /// <summary>

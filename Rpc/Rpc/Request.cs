@@ -18,7 +18,7 @@ public readonly struct Request : IDisposable
         _version = call.Version;
     }
 
-    /// <summary>Where the parameters go: AnyPointer.</summary>
+    /// <summary>The pointer (AnyPointer) to which the parameters are written.</summary>
     public PointerBuilder Params => Live.Params!.Content;
 
     private OutgoingCall Live =>

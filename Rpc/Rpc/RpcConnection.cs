@@ -8,7 +8,7 @@ namespace Wetware.Rpc;
 
 /// <summary>
 /// A connection to one peer over the Cap'n Proto RPC protocol. The transport's receiving thread reads the peer's messages and runs handlers
-/// and continuations. Safe for concurrent use. One lock guards the state of the protocol, and no foreign code runs under it.
+/// and continuations. Safe for concurrent use. One lock guards the state of the protocol, and no application code runs under it.
 /// </summary>
 public sealed class RpcConnection : IAsyncDisposable, IDisposable
 {
@@ -67,7 +67,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     /// <summary>The number of the peer's calls that are still in the answer table. For tests.</summary>
     internal int AnswerCount => _core.Tables.Answers.Count;
 
-    /// <summary>The memory that the peer takes, as it is charged, in bytes. For tests that compare it with the heap.</summary>
+    /// <summary>The memory that is charged to the peer, in bytes. Tests compare it with the real heap.</summary>
     internal long HeapBytes => _core.HeapBytes;
 
     /// <summary>Starts the protocol over a transport. The connection owns the transport.</summary>

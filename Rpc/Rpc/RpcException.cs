@@ -44,7 +44,7 @@ public sealed class RpcException : WetwareException
     /// <summary>The stack trace of the other side, if it sent one.</summary>
     public string? RemoteTrace { get; }
 
-    /// <summary>The type as spans and metrics name it.</summary>
+    /// <summary>The name of the error type in spans and metrics.</summary>
     internal string TypeName =>
         Type switch
         {
@@ -132,7 +132,8 @@ public sealed class RpcException : WetwareException
         };
 
     /// <summary>
-    /// The type for a reason. A caller that knows only types retries after "overloaded" and reconnects after "disconnected".
+    /// Maps a failure reason to a Cap'n Proto error type. Callers that know only these types retry after "overloaded" and reconnect after
+    /// "disconnected".
     /// </summary>
     private static RpcErrorType TypeOf(FailureReason reason) =>
         reason switch

@@ -63,7 +63,8 @@ public sealed class RpcListener : IDisposable
         }
         catch (ArgumentException) when (OperatingSystem.IsMacOS())
         {
-            // macOS can accept a connection that was reset without its address, which the base library then fails to parse.
+            // On macOS, a connection that was already reset can be accepted without a remote address, which .NET fails to parse. Report it
+            // as a reset.
             throw new SocketException((int)SocketError.ConnectionReset);
         }
     }

@@ -23,19 +23,19 @@ public sealed record RpcOptions
     /// </summary>
     public int FrameBytesMax { get; init; } = Limits.FrameBytesMax;
 
-    /// <summary>Bytes of the peer's calls in progress. Above this limit, the peer's further calls wait.</summary>
+    /// <summary>The maximum bytes of the peer's calls in progress. Above this limit, the peer's further calls wait.</summary>
     public long InboundCallBytesMax { get; init; } = Limits.InboundCallBytesMax;
 
-    /// <summary>Bytes of the peer's waiting calls. Above this limit, the peer's further calls fail as overloaded.</summary>
+    /// <summary>The maximum bytes of the peer's waiting calls. Above this limit, the peer's further calls fail as overloaded.</summary>
     public long WaitingCallBytesMax { get; init; } = Limits.WaitingCallBytesMax;
 
     /// <summary>
-    /// Bytes that wait to be sent. Above this limit, new calls of this side fail as overloaded, and calls of the peer wait. At twice this
-    /// size, the connection ends.
+    /// The maximum number of bytes that wait to be sent. Above this limit, new calls of this side fail as overloaded, and calls of the peer
+    /// wait. At twice this size, the connection ends.
     /// </summary>
     public long SendQueueBytesMax { get; init; } = Limits.SendQueueBytesMax;
 
-    /// <summary>Calls of this side that the peer has not answered. When there are more, new calls fail as overloaded.</summary>
+    /// <summary>The maximum number of outgoing calls that the peer has not answered. Further calls fail as overloaded.</summary>
     public int OutstandingCallsMax { get; init; } = Limits.OutstandingCallsMax;
 
     /// <summary>
@@ -45,14 +45,14 @@ public sealed record RpcOptions
     public int PeerCallsMax { get; init; } = Limits.PeerCallsMax;
 
     /// <summary>
-    /// Bytes of results that this side keeps because the peer has not sent Finish for its calls. Above this limit, the peer's further calls
-    /// fail as overloaded.
+    /// The maximum bytes of results that this side keeps because the peer has not sent Finish for its calls. Above this limit, the peer's
+    /// further calls fail as overloaded.
     /// </summary>
     public long HeldResultBytesMax { get; init; } = Limits.HeldResultBytesMax;
 
     /// <summary>
-    /// Bytes of results that the handlers of the peer's calls build before they return, in total, without the first segment of each. A
-    /// handler that builds more fails, and its caller receives "overloaded".
+    /// The maximum total bytes of results that local handlers may be building for the peer's calls, not counting the first segment of each
+    /// result. A handler that exceeds it fails, and its caller receives "overloaded".
     /// </summary>
     public long BuildingResultBytesMax { get; init; } = Limits.BuildingResultBytesMax;
 
@@ -63,8 +63,8 @@ public sealed record RpcOptions
     public int ExportsMax { get; init; } = Limits.ExportsMax;
 
     /// <summary>
-    /// The memory that the peer can make this side hold in all. It belongs to one connection. Null for a quota of <see
-    /// cref="Limits.PeerBytesMax"/>.
+    /// Limits the total memory that the peer can make this side hold. Each connection needs its own instance. Null for a quota of
+    /// <see cref="Limits.PeerBytesMax"/>.
     /// </summary>
     public MemoryQuota? Memory { get; init; }
 

@@ -7,7 +7,7 @@ public sealed class Brand
 
     private Brand(Dictionary<ulong, TypeSchema?[]?> scopes) => _scopes = scopes;
 
-    /// <summary>No bound parameters.</summary>
+    /// <summary>The brand that binds no type parameters.</summary>
     public static Brand Empty { get; } = new([]);
 
     /// <summary>The type of a parameter; null if it is not bound, which means AnyPointer.</summary>

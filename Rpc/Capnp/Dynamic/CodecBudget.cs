@@ -5,7 +5,9 @@ namespace Wetware.Capnp.Dynamic;
 /// of a message can describe millions of empty structs, and two characters of text can describe a large struct. Each object is charged
 /// before it is allocated, even if a later value replaces it.
 /// </summary>
-/// <param name="bytesMax">The limit for bytes, and for steps. A step takes about as long as a byte of text.</param>
+/// <param name="bytesMax">
+/// The limit for bytes, and for steps. A step is a unit of work, about the time needed to process one byte of text.
+/// </param>
 internal sealed class CodecBudget(long bytesMax)
 {
     public const string TextSubject = "the text of the message";

@@ -14,7 +14,7 @@ namespace Wetware.Capnp.Dynamic;
 /// <param name="subject">What the bytes are, for the error.</param>
 internal sealed class LimitedOutput(long bytesMax, string subject = CodecBudget.TextSubject) : IBufferWriter<byte>
 {
-    /// <summary>Room after the limit, for writers that ask for more than they use.</summary>
+    /// <summary>Extra buffer space beyond the limit, in bytes, for writers that request more than they use.</summary>
     private const int SpareBytes = 8 * 1024;
 
     private readonly long _bytesMax = CodecBudget.Checked(bytesMax);
@@ -91,7 +91,7 @@ internal sealed class LimitedOutput(long bytesMax, string subject = CodecBudget.
         line[0] = (byte)'\n';
     }
 
-    /// <summary>Adds bytes, which the caller must fill.</summary>
+    /// <summary>Appends the given number of bytes to the output, and returns them for the caller to fill.</summary>
     public Span<byte> Take(long count)
     {
         Require(count);

@@ -6,7 +6,7 @@ namespace Wetware.Capnp.Text;
 /// <summary>Reads the tokens of values in the schema language. This is a mutable struct: a copy saves the position.</summary>
 internal struct TextLexer(string text)
 {
-    /// <summary>The position.</summary>
+    /// <summary>The index of the next character in the text.</summary>
     public int Position { get; private set; }
 
     public void Expect(char wanted)
@@ -44,7 +44,7 @@ internal struct TextLexer(string text)
         return char.IsAsciiLetter(word[0]) ? word : throw Bad("a name was expected");
     }
 
-    /// <summary>A name or a number.</summary>
+    /// <summary>Reads a name or a number.</summary>
     public string Word()
     {
         var sign = TryTake('-') ? "-" : "";
@@ -88,7 +88,7 @@ internal struct TextLexer(string text)
         return [.. bytes];
     }
 
-    /// <summary>Bytes: a string, or 0x"..." with hexadecimal digits.</summary>
+    /// <summary>Reads a Data literal: a string, or 0x"..." with hexadecimal digits.</summary>
     public byte[] Bytes()
     {
         Skip();

@@ -96,8 +96,8 @@ internal abstract class ClientHook
     }
 
     /// <summary>
-    /// Called before this promise is resolved to <c>target</c>. Records the new length of the chain of promises in the hook at the chain's
-    /// end, so that the length can be limited.
+    /// Called before this promise is resolved to <c>target</c>. A promise can resolve to another promise, which forms a chain. This method
+    /// stores the chain's new length in its last hook, so that the length can be limited.
     /// </summary>
     /// <returns>The number of resolved promises of peers in the chain.</returns>
     public int Prolong(ClientHook target)

@@ -3,7 +3,7 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Rpc.Hooks;
 
-/// <summary>The code that awaits one answer. Safe for concurrent use.</summary>
+/// <summary>The continuations that await one answer. Safe for concurrent use.</summary>
 internal struct Continuations
 {
     private static readonly Action s_taken = static () => { };

@@ -1,8 +1,9 @@
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A resolved reference that forwards each call to another one. It hides the target's type, so that an import that came back from its peer
-/// is not treated as a plain import.
+/// A resolved reference that forwards each call to its target, and hides the target's type. It wraps a capability of the peer that the peer
+/// has sent back as an export of this side. Calls to it take a detour through this process, so it must not be mistaken for a capability
+/// that was imported directly.
 /// </summary>
 /// <param name="target">The target. The hook takes over one reference.</param>
 internal sealed class DetourHook(ClientHook target) : ClientHook

@@ -8,14 +8,14 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// A connection, as calls and hooks (the targets of capability references) see it. A question is a call that this side has sent to the
-/// peer. The methods take the connection's lock or run foreign code. They must not be called under a lock.
+/// peer. The methods take the connection's lock or run application code. They must not be called under a lock.
 /// </summary>
 internal interface ILink
 {
     /// <summary>Runs the connection's background work, and ends the connection if that work throws.</summary>
     Guard Guard { get; }
 
-    /// <summary>The budget for results that the handlers of the peer's calls build.</summary>
+    /// <summary>The memory budget for the results that local handlers are building for the peer's calls.</summary>
     BuildBudget Building { get; }
 
     /// <summary>Whether code that awaits an answer continues on the thread pool.</summary>

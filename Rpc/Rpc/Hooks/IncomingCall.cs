@@ -97,7 +97,7 @@ internal sealed class IncomingCall : CallContext
         Bytes += trace.HeapBytes;
     }
 
-    /// <summary>Counts the capabilities in the parameters towards the budget.</summary>
+    /// <summary>Counts the capabilities in the parameters towards the memory budget of the peer's calls.</summary>
     public void Carries(int capabilities) => Bytes += (long)capabilities * HeapCosts.Capability;
 
     /// <summary>Starts the span of this side. Call this only if telemetry has a listener.</summary>

@@ -51,8 +51,8 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
     }
 
     /// <summary>
-    /// Keeps the object alive for one call. A use is not a reference: the last reference can still be released, which ends the wait of a
-    /// stream's sender.
+    /// Keeps the object alive for one call. Uses are counted separately from references, so that the last reference can be released during
+    /// a call. That release wakes a sender that is waiting for the stream's window.
     /// </summary>
     public void AddUse() => Invariant.Check(Interlocked.Increment(ref _uses) > 1);
 

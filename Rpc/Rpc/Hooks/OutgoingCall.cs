@@ -40,7 +40,7 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>The id of the question. Valid only while the question is in the connection's table.</summary>
     public uint QuestionId { get; set; }
 
-    /// <summary>Whether the answer is there.</summary>
+    /// <summary>Whether the call has its results or its error.</summary>
     public bool IsSettled => Volatile.Read(ref _settled);
 
     /// <summary>
@@ -70,7 +70,7 @@ internal sealed class OutgoingCall : CallContext
         return call;
     }
 
-    /// <summary>Creates a question that is not a call, such as the bootstrap.</summary>
+    /// <summary>Creates a question that is not a call, such as the request for the peer's bootstrap capability.</summary>
     public static OutgoingCall RentBare() => Rent(owners: 2);
 
     private static OutgoingCall Rent(int owners)
@@ -247,7 +247,7 @@ internal sealed class OutgoingCall : CallContext
         }
 
         DropOwner();
-        // Code that still awaits the answer finds it disposed.
+        // Resume any code that still awaits the answer. It will find the answer disposed.
         Continuations.Run(waiting, isElsewhere: true);
     }
 

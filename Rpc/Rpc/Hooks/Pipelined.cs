@@ -10,7 +10,7 @@ internal struct Pipelined
 {
     private List<Entry>? _entries;
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of pipelined capabilities.</summary>
     public readonly int Count => _entries?.Count ?? 0;
 
     /// <summary>The capability at a path, if it was requested before. Borrowed.</summary>

@@ -98,8 +98,8 @@ internal sealed class PromiseHook : ClientHook
 
     protected override void LetGo()
     {
-        // A queued call holds its target, so the queue is empty once the last reference is gone. An abandoned promise may still be
-        // resolved later, and must then release the target.
+        // The queue is empty once the last reference is gone, because each queued call holds a reference to this promise. Mark an
+        // unresolved promise as broken, so that a later attempt to resolve it releases its target instead of storing it.
         ClientHook? target;
         lock (_gate)
         {

@@ -40,7 +40,7 @@ internal sealed class RpcMessage : FramedMessage
     /// <summary>The capability descriptors of a received payload.</summary>
     public StructListReader<StructReader> CapTable => StructListReader<StructReader>.Read(_payload.GetPointer(Wire.PayloadCapTable));
 
-    /// <summary>Where parameters or results go.</summary>
+    /// <summary>The pointer to which the parameters or results are written.</summary>
     public PointerBuilder Content => _content;
 
     /// <summary>The parameters or results.</summary>
@@ -54,7 +54,7 @@ internal sealed class RpcMessage : FramedMessage
 
     private MessageArena Arena => IsBuilder ? Builder : _reader!;
 
-    /// <summary>A call to fill in.</summary>
+    /// <summary>Creates a Call message, whose parameters the caller fills in.</summary>
     public static RpcMessage NewCall(ulong interfaceId, ushort methodId)
     {
         var message = NewBuilt(Wire.Call, Wire.CallSize);
@@ -65,7 +65,7 @@ internal sealed class RpcMessage : FramedMessage
         return message;
     }
 
-    /// <summary>Results to fill in.</summary>
+    /// <summary>Creates a Return message, whose results the caller fills in.</summary>
     public static RpcMessage NewReturn()
     {
         var message = NewBuilt(Wire.Return, Wire.ReturnSize);
@@ -114,7 +114,7 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>A Return of an error.</summary>
+    /// <summary>Creates a Return message that carries an error.</summary>
     public static RpcMessage NewErrorReturn(uint answerId, RpcException error)
     {
         var message = NewBuilt(Wire.Return, Wire.ReturnSize);
@@ -125,7 +125,7 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>A Finish.</summary>
+    /// <summary>Creates a Finish message, which tells the peer that a call's results are no longer needed.</summary>
     public static RpcMessage NewFinish(uint questionId, bool releaseResultCaps)
     {
         var message = NewBuilt(Wire.Finish, Wire.OneWord);
@@ -134,7 +134,7 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>A Release.</summary>
+    /// <summary>Creates a Release message, which gives up references to a capability of the peer.</summary>
     public static RpcMessage NewRelease(uint importId, uint count)
     {
         var message = NewBuilt(Wire.Release, Wire.OneWord);
@@ -152,7 +152,7 @@ internal sealed class RpcMessage : FramedMessage
         return message;
     }
 
-    /// <summary>A Resolve to an error.</summary>
+    /// <summary>Creates a Resolve message that breaks a promise with an error.</summary>
     public static RpcMessage NewResolveError(uint promiseId, RpcException error)
     {
         var message = NewBuilt(Wire.Resolve, Wire.OneWordOnePointer);
@@ -172,7 +172,7 @@ internal sealed class RpcMessage : FramedMessage
         return message.Sealed();
     }
 
-    /// <summary>An Abort.</summary>
+    /// <summary>Creates an Abort message, which tells the peer why the connection is being closed.</summary>
     public static RpcMessage NewAbort(RpcException error)
     {
         var message = NewBuilt(Wire.Abort, Wire.ExceptionSize);
@@ -305,7 +305,10 @@ internal sealed class RpcMessage : FramedMessage
     /// <summary>Removes the message's memory from the budget.</summary>
     public void LeaveBudget() => Builder.LeaveBudget();
 
-    /// <summary>Hands over the array of a received message that nobody else refers to. Then only a release may follow.</summary>
+    /// <summary>
+    /// Takes ownership of a received message's array. Returns null if the message is shared or the array cannot be taken. After a success,
+    /// the message may only be released.
+    /// </summary>
     public byte[]? TryTakeArray() => !IsBuilder && IsUnshared ? _frame!.TryTakeArray() : null;
 
     /// <summary>Adds a reference.</summary>

@@ -45,7 +45,9 @@ internal static class Wire
     public const int TraceParent = 0;
     public const int TraceState = 1;
 
-    /// <summary>Bytes by which a trace context makes a Call longer, at most: a longer struct, and the context with its texts.</summary>
+    /// <summary>
+    /// The maximum number of bytes that a trace context adds to a Call: a larger Call struct, and the context with its strings.
+    /// </summary>
     public const int TraceBytesMax = 56 + 24 + 8 + Limits.TraceParentBytes + 8 + Limits.TraceStateBytesMax;
 
     // The Return message. Two flags are true by default, so the bit on the wire says the opposite.

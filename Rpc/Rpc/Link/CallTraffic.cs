@@ -12,7 +12,7 @@ namespace Wetware.Rpc.Link;
 /// </summary>
 internal sealed class CallTraffic(LinkCore core)
 {
-    /// <summary>The budget for results that the handlers of the peer's calls build.</summary>
+    /// <summary>The memory budget for the results that local handlers are building for the peer's calls.</summary>
     public BuildBudget Building { get; } = new(core.Options.BuildingResultBytesMax);
 
     /// <summary>Whether code that awaits an answer continues on the thread pool.</summary>

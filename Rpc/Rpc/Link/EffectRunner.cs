@@ -41,7 +41,7 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
     public void Run(List<Effect> effects)
     {
         Invariant.Check(!gate.IsHeldByCurrentThread);
-        // Effects can cause others, which go to lists of their own.
+        // Running an effect can cause further effects. Those are collected in separate lists, so this list does not change.
         for (var i = 0; i < effects.Count; i++)
         {
             Run(effects[i]);

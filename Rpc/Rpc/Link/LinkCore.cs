@@ -56,10 +56,10 @@ internal sealed class LinkCore : IVatLink
     /// <summary>Runs the background work of the connection, and ends it after an exception.</summary>
     public Guard Guard { get; }
 
-    /// <summary>Guards the tables. No foreign code runs under it.</summary>
+    /// <summary>Guards the tables. No application code runs under it.</summary>
     public Lock Gate { get; } = new();
 
-    /// <summary>What carries the frames.</summary>
+    /// <summary>The transport that sends and receives the frames.</summary>
     public FrameTransport Transport { get; }
 
     /// <summary>The options of the connection.</summary>
@@ -98,10 +98,10 @@ internal sealed class LinkCore : IVatLink
     /// <summary>The memory of a message that has partly arrived, in bytes. Written by the receiving thread.</summary>
     public int PartialBytes { get; set; }
 
-    /// <summary>How often bytes have arrived. Written by the receiving thread.</summary>
+    /// <summary>The number of reads that have returned bytes. Written by the receiving thread.</summary>
     public long Received { get; set; }
 
-    /// <summary>Whether a whole message has arrived.</summary>
+    /// <summary>Whether at least one complete message has arrived from the peer.</summary>
     public bool HasSpoken { get; set; }
 
     BuildBudget ILink.Building => Calls.Building;

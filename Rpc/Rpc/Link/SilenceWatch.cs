@@ -40,7 +40,9 @@ internal sealed class SilenceWatch : IDisposable
         _timer = guard.CreateTimer(TimeProvider.System, OnTimer);
     }
 
-    /// <summary>Starts the checks. They send, so the transport must have started. After <see cref="Dispose"/>, it does nothing.</summary>
+    /// <summary>
+    /// Starts the checks. They send pings, so the transport must have started. After <see cref="Dispose"/>, it does nothing.
+    /// </summary>
     public void Start() => Schedule(TimeSpan.Zero);
 
     public void Dispose() => _timer.Dispose();
@@ -102,7 +104,7 @@ internal sealed class SilenceWatch : IDisposable
     }
 
     /// <summary>Signs of life.</summary>
-    /// <param name="Received">How often bytes have arrived.</param>
+    /// <param name="Received">The number of reads that have returned bytes.</param>
     /// <param name="BytesToSend">The number of bytes that the peer has not yet received.</param>
     /// <param name="IsAwaited">Whether calls wait for the peer.</param>
     internal readonly record struct Signs(long Received, long BytesToSend, bool IsAwaited);

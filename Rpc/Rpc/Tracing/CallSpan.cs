@@ -52,7 +52,7 @@ internal sealed class CallSpan
     /// <param name="incoming">The trace context that the call carried.</param>
     public static CallSpan OfServer(Activity? origin, TraceContext? incoming) => new(isServer: true, origin, incoming);
 
-    /// <summary>Called when the call is sent over a connection. A second call only changes the peer.</summary>
+    /// <summary>Called when the call is sent over a connection. Calling this method again only updates the peer's address.</summary>
     /// <param name="known">The method; null if it is not known.</param>
     /// <param name="interfaceId">The interface that declares the method.</param>
     /// <param name="methodId">The method's ordinal.</param>
@@ -110,8 +110,8 @@ internal sealed class CallSpan
         }
     }
 
-    // Without a parent, the base library uses the current activity, and makes a new activity the current one. Both are wrong here,
-    // because another thread than the caller's may send the call.
+    // By default, .NET uses Activity.Current as the parent, and makes the new activity current. Both are wrong here, because the call may
+    // be sent by a thread other than the caller's.
     private Activity? Start(string name, KeyValuePair<string, object?>[] tags)
     {
         var parent = _caller?.Context ?? _incoming?.ToActivityContext() ?? default;
@@ -141,7 +141,7 @@ internal sealed class CallSpan
             }
         }
 
-        // Stopping an activity restores the one that was current when it started.
+        // Stopping an activity overwrites Activity.Current, so save the current value and restore it afterwards.
         var current = Activity.Current;
         activity.Stop();
         Activity.Current = current is { IsStopped: false } ? current : null;

@@ -48,7 +48,7 @@ internal sealed class TraceContext
             ? new TraceContext(Encoding.ASCII.GetString(parent), IsState(state) ? Encoding.ASCII.GetString(state) : null)
             : null;
 
-    /// <summary>Converts the context for the base library.</summary>
+    /// <summary>Converts the context to a .NET <c>ActivityContext</c>.</summary>
     public ActivityContext ToActivityContext() =>
         ActivityContext.TryParse(Parent, State, isRemote: true, out var context) ? context : default;
 

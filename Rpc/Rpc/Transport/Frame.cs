@@ -21,7 +21,7 @@ internal sealed class Frame
     /// </summary>
     public int Length { get; private set; }
 
-    /// <summary>A frame of undefined content.</summary>
+    /// <summary>Rents a frame whose memory is uninitialized.</summary>
     public static Frame Rent(int length)
     {
         var frame = s_pool.TryRent() ?? new Frame();

@@ -7,7 +7,7 @@ public abstract class FrameTransport
 
     private protected FrameTransport() { }
 
-    /// <summary>The name of the peer, for people.</summary>
+    /// <summary>The name of the peer, for logs and error messages.</summary>
     public abstract string Peer { get; }
 
     /// <summary>Completes when the transport has stopped receiving and sending.</summary>

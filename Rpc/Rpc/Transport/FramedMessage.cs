@@ -57,7 +57,7 @@ internal abstract class FramedMessage
         return bytes;
     }
 
-    /// <summary>Ends the construction.</summary>
+    /// <summary>Marks the message as completely built.</summary>
     public void Seal()
     {
         _sizeBytes = Builder.SizeBytes + HeaderBytes(Builder.SegmentCount);
@@ -109,7 +109,9 @@ internal abstract class FramedMessage
         _references = 1;
     }
 
-    /// <summary>Takes a builder from the pool. Received messages have none, because its memory is larger than most of them.</summary>
+    /// <summary>
+    /// Takes a builder from the pool. Received messages get no builder, because a builder takes more memory than most messages.
+    /// </summary>
     private protected void BeginBuilding()
     {
         Invariant.Check(_builder is null);

@@ -5,8 +5,8 @@ using Wetware.Core;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// A blocking socket that is called directly: receives wait in the kernel, and each send has a flag that prevents waiting. The base library
-/// can only set this for a whole socket, which costs a poll before every receive.
+/// A blocking socket that uses system calls directly: receives block in the kernel, and each send passes a flag that makes it non-blocking.
+/// .NET can only make a whole socket non-blocking, which costs a poll before every receive.
 /// </summary>
 internal sealed unsafe partial class LinuxSocket : StreamSocket
 {
@@ -109,7 +109,7 @@ internal sealed unsafe partial class LinuxSocket : StreamSocket
 
     private nint SendAll(List<ArraySegment<byte>> buffers)
     {
-        // One message can have more large segments than a write takes.
+        // One message can have more large segments than fit in a gathered write. The rest go in the next write.
         var count = Math.Min(buffers.Count, Limits.SendBuffersMax);
         var pins = stackalloc GCHandle[Limits.SendBuffersMax];
         var vectors = stackalloc Vector[Limits.SendBuffersMax];

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// A non-blocking socket that uses only the base library. A receive first waits in a poll. A blocking socket with a timeout would not work:
-/// a send that times out does not say how much it has written.
+/// A non-blocking socket that uses only .NET's portable socket API. A receive first waits in a poll. A blocking socket with a timeout would
+/// not work: a send that times out does not say how much it has written.
 /// </summary>
 internal sealed class PolledSocket : StreamSocket
 {

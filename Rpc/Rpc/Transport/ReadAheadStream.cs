@@ -12,8 +12,8 @@ namespace Wetware.Rpc.Transport;
 internal sealed class ReadAheadStream(Stream stream) : SequentialStream(FileAccess.Read)
 {
     /// <summary>
-    /// The size of the read-ahead buffer, which most calls fit in. Frames consist of 8-byte words, so a read that fills this odd size means
-    /// that more bytes follow.
+    /// The size of the read-ahead buffer, which most calls fit in. It is deliberately not a multiple of 8: frames consist of 8-byte words,
+    /// so a read that fills the buffer ends inside a frame, and more bytes must follow.
     /// </summary>
     private const int AheadBytes = 1023;
 

@@ -118,7 +118,7 @@ internal sealed class SendBatch
     {
         var segments = message.SegmentCount;
         var header = FramedMessage.HeaderBytes(segments);
-        // The worst case for the number of copied bytes and of buffers.
+        // Count the bytes to copy and the segments to send in place, to check that the message fits in the batch even in the worst case.
         var copied = header;
         var direct = 0;
         for (var i = 0; i < segments; i++)

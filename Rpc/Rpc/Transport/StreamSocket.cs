@@ -48,7 +48,7 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
         }
     }
 
-    /// <summary>Like <see cref="WhenReadableAsync"/>, without a poller.</summary>
+    /// <summary>Like <see cref="WhenReadableAsync"/>, but uses a zero-byte receive instead of a poller.</summary>
     public virtual ValueTask<int> ReceiveNothingAsync() => socket.ReceiveAsync(Memory<byte>.Empty);
 
     /// <summary>Receives bytes.</summary>
@@ -67,7 +67,7 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     /// <exception cref="ObjectDisposedException">This side closed the socket.</exception>
     public abstract int Send(List<ArraySegment<byte>> buffers);
 
-    /// <summary>Sends what <see cref="Send"/> has kept, without waiting.</summary>
+    /// <summary>Sends what <see cref="Send"/> has buffered, without waiting.</summary>
     /// <returns>False if the socket is full.</returns>
     /// <exception cref="SocketException">The connection broke.</exception>
     /// <exception cref="ObjectDisposedException">This side closed the socket.</exception>

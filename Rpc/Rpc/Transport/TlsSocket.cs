@@ -14,7 +14,7 @@ internal sealed class TlsSocket : StreamSocket
     private readonly TlsRecords _records;
     private readonly Stream _tls;
 
-    // A read of no bytes. It completes when the stream has decrypted bytes, or has ended, and holds no buffer until then.
+    // A pending zero-byte read. It completes when the stream has decrypted bytes, or has ended, and holds no buffer until then.
     private ValueTask<int> _decrypted;
 
     /// <param name="socket">Connected; owned.</param>
@@ -45,7 +45,7 @@ internal sealed class TlsSocket : StreamSocket
     }
 
     /// <inheritdoc/>
-    /// <exception cref="IOException">The peer sent something else than TLS, or ended the session with an error.</exception>
+    /// <exception cref="IOException">The peer sent data that is not TLS, or ended the session with an error.</exception>
     public override int Receive(Span<byte> room, Span<byte> behind)
     {
         try
@@ -107,7 +107,7 @@ internal sealed class TlsSocket : StreamSocket
 
     public override bool TryShutDown() => _socket.TryShutDown();
 
-    // Buffers are left to the garbage collector, because a late sender may still use one.
+    // The buffers are not returned to the pool, because a send on another thread may still be using one.
     public override void Dispose()
     {
         _tls.Dispose();

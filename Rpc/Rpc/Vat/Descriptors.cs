@@ -13,7 +13,7 @@ internal sealed class Descriptors(Tables tables)
     /// <summary>Writes the capability table of an outgoing message.</summary>
     /// <param name="message">Its content is complete.</param>
     /// <param name="exports">Receives the id of every export whose count increased.</param>
-    /// <param name="effects">Gets the promises to listen to.</param>
+    /// <param name="effects">Receives an action for each exported promise, which subscribes to its resolution.</param>
     /// <returns>Whether there are any capabilities.</returns>
     public bool Write(RpcMessage message, List<uint>? exports, List<Effect> effects)
     {
@@ -62,7 +62,7 @@ internal sealed class Descriptors(Tables tables)
     }
 
     /// <summary>Reads the capability table of a received message.</summary>
-    /// <param name="message">Gets its capabilities.</param>
+    /// <param name="message">The message, to which the capabilities are added.</param>
     public void Read(RpcMessage message)
     {
         var list = message.CapTable;

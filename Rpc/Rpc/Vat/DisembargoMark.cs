@@ -7,14 +7,15 @@ namespace Wetware.Rpc.Vat;
 /// peer that those calls were delivered.
 /// </summary>
 /// <param name="link">Where the answer goes.</param>
-/// <param name="embargoId">The peer's id.</param>
+/// <param name="embargoId">The id that the peer has given the embargo.</param>
 /// <param name="first">
 /// The first hook (call target) on the route. Borrowed: the marker arrives before the code that started it releases this hook.
 /// </param>
 internal sealed class DisembargoMark(IVatLink link, uint embargoId, ClientHook first) : IOrderMark
 {
-    // The target that the peer knows for its promise: the first capability on the route that belongs to the peer. That target may have been
-    // redirected since, together with the calls. So the marker follows the route to its end before the answer is sent.
+    // The capability to which the echo is addressed: the first one on the route that belongs to the peer, because the peer knows it as the
+    // promise's resolution. That capability may since have been redirected, together with the earlier calls, so the marker still follows
+    // the route to its end before the echo is sent.
     private RemoteHook? _pointsBack = FirstOf(link, first);
 
     public void ComesBy(RemoteHook hook)

@@ -8,7 +8,7 @@ internal sealed class ExportListener(IVatLink link, uint exportId, Export export
     /// <summary>The export at the time when the listener was added. Its id may have been reused for another export since.</summary>
     public Export Export => export;
 
-    /// <summary>Its id.</summary>
+    /// <summary>The id of the export in the export table.</summary>
     public uint ExportId => exportId;
 
     public void Settled(ClientHook promise) => link.ExportSettled(this, promise);

@@ -32,7 +32,7 @@ internal interface IVatLink : ILink
     /// <summary>
     /// Called when every call that the peer sent before its Disembargo message has been delivered. Must not be called under a lock.
     /// </summary>
-    /// <param name="embargoId">The peer's id.</param>
+    /// <param name="embargoId">The id that the peer has given the embargo.</param>
     /// <param name="pointsBack">The peer's own capability that the promise resolved to; null if the promise did not resolve to one.</param>
     void Disembargoed(uint embargoId, RemoteHook? pointsBack);
 }

@@ -23,7 +23,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// <param name="target">The target. It must not have been redirected.</param>
     /// <param name="call">The call. This method takes ownership of its parameters' message.</param>
     /// <param name="keepResults">Whether the peer must keep the results, because a Return of this side will refer to them.</param>
-    /// <param name="effects">Gets the promises to listen to.</param>
+    /// <param name="effects">Receives an action for each exported promise, which subscribes to its resolution.</param>
     /// <returns>The question. The call must be bound to it before the connection's lock is released.</returns>
     public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, List<Effect> effects)
     {
@@ -57,7 +57,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// <param name="call">The call. It must still be in the answer table, and not have been answered.</param>
     /// <param name="results">The results. Borrowed. Null if the call failed.</param>
     /// <param name="error">The error; null if the call succeeded.</param>
-    /// <param name="effects">Gets the promises to listen to.</param>
+    /// <param name="effects">Receives an action for each exported promise, which subscribes to its resolution.</param>
     public void Return(IncomingCall call, RpcMessage? results, RpcException? error, List<Effect> effects)
     {
         Invariant.Check(!call.IsReturned && !call.IsForgotten);
@@ -154,7 +154,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     {
         if (!tables.Exports.TryGet(listener.ExportId, out var export) || !ReferenceEquals(export, listener.Export))
         {
-            // The peer released it meanwhile.
+            // The peer has released the promise meanwhile, so it needs no resolution.
             return;
         }
 
@@ -172,7 +172,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         export.IsOpenPromise = false;
         if (tables.ExportIds.TryGetValue(export.Key, out var known) && known == listener.ExportId)
         {
-            // If the capability is sent again, it is sent as its new target.
+            // Stop mapping the promise to this export. If the capability is sent again, its resolved target is exported instead.
             tables.ExportIds.Remove(export.Key);
         }
 
@@ -196,7 +196,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// <param name="hook">The promise. It must not have been redirected yet.</param>
     /// <param name="target">The target. The hook takes over one reference.</param>
     /// <param name="leadsHere">Whether the peer sends the earlier calls back to this side, even if they leave it again.</param>
-    /// <param name="effects">Gets the announcement.</param>
+    /// <param name="effects">Receives the action that notifies the promise's listeners.</param>
     /// <returns>The promise where later calls wait for the earlier ones; null if they need not wait. Borrowed.</returns>
     public PromiseHook? Redirect(RemoteHook hook, ClientHook target, bool leadsHere, List<Effect> effects)
     {

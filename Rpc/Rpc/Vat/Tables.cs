@@ -13,7 +13,7 @@ internal sealed class Tables(IVatLink link)
     /// <summary>The connection that owns these tables.</summary>
     public IVatLink Link => link;
 
-    /// <summary>Calls of this side.</summary>
+    /// <summary>The outgoing calls, by question id.</summary>
     public SlotTable<Question> Questions { get; } = new();
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class Tables(IVatLink link)
     /// </summary>
     public HashSet<uint> EarlyDropped { get; } = [];
 
-    /// <summary>Questions for reuse.</summary>
+    /// <summary>A pool of unused question entries.</summary>
     public Stack<Question> SpareQuestions { get; } = new();
 
     /// <summary>Messages to send, in order.</summary>
