@@ -75,7 +75,7 @@ internal sealed class Child : IDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>A line with its exit code and last error, or nothing while it runs.</summary>
+    /// <summary>A line with the exit code and the last error output of the process; empty while it runs.</summary>
     public string ExitReport =>
         _process.HasExited ? $"\n{_process.StartInfo.FileName} has exited with code {_process.ExitCode}: {_lastError}" : "";
 
@@ -92,7 +92,7 @@ internal sealed class Child : IDisposable
     /// <summary>The most memory that the process had until the last read of <see cref="Usage"/>.</summary>
     public long PeakResidentBytes => _process.PeakWorkingSet64;
 
-    /// <summary>What it has written to storage, as Linux accounts it; null elsewhere.</summary>
+    /// <summary>The bytes that the process has written to storage, as Linux counts them; null on other systems.</summary>
     public long? WrittenBytes =>
         File.Exists($"/proc/{Id}/io")
             ? long.Parse(

@@ -7,7 +7,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Baselines;
 
-/// <summary><c>bench compare</c>: judges this build against others in the same run. Each has its own nodes and its own client.</summary>
+/// <summary><c>bench compare</c>: compares this build with other builds in one run. Each build uses its own nodes and client.</summary>
 internal static class CompareBench
 {
     private const int SmokeItems = 2_000;
@@ -105,7 +105,7 @@ internal static class CompareBench
         }
         finally
         {
-            // A failure keeps the rounds before it.
+            // The finished rounds are printed even if a later round fails.
             comparison.Print();
             comparison.PrintSummary();
             comparison.PrintShares(

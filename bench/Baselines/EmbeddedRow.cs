@@ -3,7 +3,7 @@ using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Baselines;
 
-/// <summary>A <see cref="PublishingHost"/> is one of the three nodes. The time of its callers counts as that of the servers.</summary>
+/// <summary>A <see cref="PublishingHost"/> is one of the three nodes. The CPU time of its callers counts as server time.</summary>
 internal sealed record EmbeddedRow(string Id, HostedLoad Load) : Row(Id, Load.Name)
 {
     public override async Task<Comparison.Cell> PrepareAsync(Site site, CancellationToken stop)

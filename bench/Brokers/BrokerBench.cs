@@ -5,7 +5,10 @@ using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>Compares three nodes (<c>ww start</c>, default options, TLS) with three servers of other systems, and with the floor.</summary>
+/// <summary>
+/// Compares three nodes (<c>ww start</c>, default options, TLS) with three servers of other systems, and with <c>Floor</c>, a minimal
+/// replicated write that shows the best result possible on this machine.
+/// </summary>
 internal static class BrokerBench
 {
     private static readonly Load[] s_loads =
@@ -25,7 +28,7 @@ internal static class BrokerBench
 
     private static readonly string[] s_floors = [Floor.Name, Floor.SecureName];
 
-    /// <summary>Whole rounds, but so few that three systems take three minutes.</summary>
+    /// <summary>Rounds of full length, but only two, so that comparing three systems takes three minutes.</summary>
     private static readonly Schedule s_quick = Schedule.Default with { WarmUp = TimeSpan.FromSeconds(15), Rounds = 2 };
 
     public static Command Command()
@@ -137,7 +140,7 @@ internal static class BrokerBench
         }
         finally
         {
-            // A failure keeps the rounds before it.
+            // The finished rounds are printed even if a later round fails.
             Console.WriteLine(
                 "Each system has three servers on this machine. No rival uses TLS. Wetware does, and its client batches concurrent calls."
                     + (

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>The baselines of a run.</summary>
+/// <summary>The option that names other builds of <c>ww</c> to compare with.</summary>
 internal sealed class BuildsOption : Option<FileInfo[]>
 {
     public BuildsOption()

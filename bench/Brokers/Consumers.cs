@@ -19,7 +19,7 @@ internal sealed class Consumers : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until they have acked some messages, if there are consumers.</summary>
+    /// <summary>Waits until the consumers have acked exactly <c>count</c> messages. Returns at once if there are no consumers.</summary>
     /// <exception cref="InvalidDataException">They have got another number of messages.</exception>
     public async Task AwaitAsync(long count, CancellationToken stop)
     {

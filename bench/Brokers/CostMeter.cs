@@ -2,7 +2,10 @@ using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>Charges rounds with what servers and this process have used since the last round, so that consecutive ones miss nothing.</summary>
+/// <summary>
+/// Adds to each round the resources that the servers and this process have used since the previous round, so that work between two rounds
+/// is counted too.
+/// </summary>
 /// <param name="servers">The processes.</param>
 /// <param name="loopTimes">The first result of <see cref="IBroker.ReadLoopTimesAsync"/>.</param>
 internal sealed class CostMeter(IReadOnlyList<Child> servers, double[] loopTimes)

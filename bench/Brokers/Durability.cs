@@ -1,6 +1,6 @@
 namespace Wetware.Bench.Brokers;
 
-/// <summary>What a rival has synced when it acknowledges, as far as its running servers have confirmed that.</summary>
+/// <summary>What another system has synced to disk when it acknowledges a write, as confirmed by querying its running servers.</summary>
 internal sealed record Durability(string Label)
 {
     /// <summary>The benchmark could not confirm the mode.</summary>

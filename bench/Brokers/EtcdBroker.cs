@@ -84,7 +84,10 @@ internal sealed class EtcdBroker : IBroker
 
     private string Url(int port) => $"http://127.0.0.1:{_ports[port]}";
 
-    /// <summary>Writes that follow each other cannot share a sync, so each must add at least two to the servers' counts.</summary>
+    /// <summary>
+    /// Checks that etcd syncs each write on a majority. Sequential writes cannot share a sync, so each write must raise the servers' total
+    /// sync count by at least two.
+    /// </summary>
     private async Task<Durability> ProbeAsync(CancellationToken stop)
     {
         const int Writes = 16;
@@ -108,7 +111,7 @@ internal sealed class EtcdBroker : IBroker
 
     private sealed class Publisher(EtcdBroker broker, string url) : IPublisher, IKeyClient
     {
-        /// <summary>Keys that one request deletes within its timeout.</summary>
+        /// <summary>The maximum number of keys in one delete request, so that the request ends within its timeout.</summary>
         private const int PurgeKeysMax = 10_000;
 
         private readonly EtcdClient _client = new(url, configureChannelOptions: options =>

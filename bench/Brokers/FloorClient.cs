@@ -37,7 +37,7 @@ internal sealed class FloorClient : IThreadPoolWorkItem
     /// <summary>Ends with the reason when the client stops working. Its callers get no answer then.</summary>
     public Task<Exception> Failure => _failure.Task;
 
-    /// <summary>The bytes of a message after its CRC-32C.</summary>
+    /// <summary>The size of a record in bytes: a CRC-32C followed by the message.</summary>
     public static int RecordBytes(int messageBytes) => sizeof(uint) + messageBytes;
 
     /// <exception cref="InvalidDataException">A message does not have its checksum.</exception>
@@ -61,7 +61,7 @@ internal sealed class FloorClient : IThreadPoolWorkItem
     /// <summary>Resumes the callers of the batch that was answered.</summary>
     public void Execute()
     {
-        // They publish again before this returns, and so all are in the next batch.
+        // The callers resume synchronously and publish again, so all of them are in the next batch.
         _sent.ForEach(static caller => caller.Core.SetResult(true));
         lock (_gate)
         {

@@ -96,7 +96,9 @@ internal sealed class FloorLink : IDisposable
     /// <summary>Joins the TLS records of a batch, each of which would be a system call of its own.</summary>
     private sealed class GatheringStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
     {
-        /// <summary>The receiver can decrypt these while the sender encrypts the next.</summary>
+        /// <summary>
+        /// Gathered data is sent at this size, so that the receiver can decrypt one part while the sender encrypts the next.
+        /// </summary>
         private const int SendBytes = 128 << 10;
 
         private readonly ArrayBufferWriter<byte> _gathered = new(2 * SendBytes);

@@ -83,7 +83,7 @@ internal sealed class LatencyBench(Schedule schedule)
         }
         finally
         {
-            // A failure keeps the rounds before it.
+            // The finished rounds are printed even if a later round fails.
             Print();
         }
     }
@@ -114,7 +114,7 @@ internal sealed class LatencyBench(Schedule schedule)
         );
     }
 
-    /// <summary>The latency of a saturated round grows with its length, so it is no figure.</summary>
+    /// <summary>In a saturated round, the latency grows with the length of the round, so it is not reported.</summary>
     private static string Latency(OpenLoop.Result[] results, Func<Percentiles, double> figure) =>
         results.Count(static result => result.IsSaturated) switch
         {

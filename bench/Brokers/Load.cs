@@ -12,10 +12,10 @@ namespace Wetware.Bench.Brokers;
 /// <param name="ReadPercent">For keys: how many of a hundred calls read.</param>
 internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Operation = Operation.Publish, int ReadPercent = 0)
 {
-    /// <summary>The most that a transaction of etcd takes by default.</summary>
+    /// <summary>The messages in a batch. This is etcd's default limit on the operations in a transaction.</summary>
     public const int BatchMessages = 128;
 
-    /// <summary>The load of the benchmarks that have only one.</summary>
+    /// <summary>The load for benchmarks that run only a single load.</summary>
     public static Load Standard { get; } = new(1, 64, 256);
 
     public static Load Batches { get; } = new(1, 8, 256, Operation.Batch);

@@ -25,7 +25,7 @@ internal sealed class NatsBroker : IBroker
         File.WriteAllText(config, syncs ? "jetstream { sync_interval: always }" : "jetstream {}");
         for (var i = 0; i < Nodes; i++)
         {
-            // With a route of a server to itself, 2.10 finds no peers for a stream.
+            // A server's routes leave out the server itself. Otherwise, NATS 2.10 finds no peers for a stream.
             var routes = string.Join(',', Enumerable.Range(1, Nodes - 1).Select(next => Url(Nodes + ((i + next) % Nodes))));
             _servers.Start(
                 "nats-server",

@@ -14,7 +14,7 @@ internal enum Operation
     /// <inheritdoc cref="IRequestClient.OpenAndPublishAsync"/>
     OpenAndPublish,
 
-    /// <summary>They publish, and as many other clients lease and ack. A round ends with the last ack.</summary>
+    /// <summary>The callers publish, while the same number of other clients lease and ack. A round ends with the last ack.</summary>
     EndToEnd,
 
     /// <summary>Each puts and gets a key of its own, at a follower.</summary>

@@ -28,7 +28,7 @@ internal sealed class RabbitBroker : IBroker
             config,
             [
                 "cluster_formation.peer_discovery_backend = classic_config",
-                // Its guide to quorum queues recommends this for messages below 8 KiB.
+                // RabbitMQ's guide to quorum queues recommends this for messages below 8 KiB.
                 messageBytes < 8 << 10
                     ? "raft.segment_max_entries = 32768"
                     : "",
@@ -84,7 +84,8 @@ internal sealed class RabbitBroker : IBroker
         var broker = new RabbitBroker(folder, messageBytes);
         try
         {
-            // A queue gets its replicas on the servers that have joined by then. So all must know an exchange of the first one before.
+            // A queue gets replicas only on servers that have joined when it is declared. So wait until every server sees an exchange that
+            // was declared on the first server.
             for (var i = 0; i < Nodes; i++)
             {
                 await broker._servers.ReadyAsync(() => broker.MeetAsync(i, cancellationToken), cancellationToken);
@@ -179,7 +180,7 @@ internal sealed class RabbitBroker : IBroker
 
         public Task PurgeAsync() => channel.QueuePurgeAsync(Queue);
 
-        // Its acks have no answer.
+        // RabbitMQ does not confirm acks, so an ack counts as soon as it is sent.
         public async Task ConsumeAsync(Action acked, CancellationToken stop)
         {
             var consumer = new AsyncEventingBasicConsumer(channel);

@@ -34,7 +34,7 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
         foreach (var port in broker._ports)
         {
             var options = $"--bind 127.0.0.1 --port {port} --logfile log --appendonly yes --appendfsync always";
-            // A rewrite of the log frees nothing while a stream grows, so it waits for the purge.
+            // Rewriting the append-only file frees nothing while the stream grows, so it is rewritten only at a purge.
             options += " --auto-aof-rewrite-percentage 0 --client-output-buffer-limit replica 0 0 0";
             options += port == broker._ports[0] ? " --repl-diskless-sync-delay 0" : $" --replicaof 127.0.0.1 {broker._ports[0]}";
             broker._servers.Start(
@@ -132,7 +132,7 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
             foreach (var port in ports)
             {
                 await using var admin = await AdministerAsync(port);
-                // It refuses while the last rewrite still runs.
+                // Redis refuses this command while the previous rewrite is still running.
                 await Servers.UntilAsync(() => admin.GetServer("127.0.0.1", port).ExecuteAsync("BGREWRITEAOF"), CancellationToken.None);
             }
         }

@@ -62,7 +62,9 @@ internal sealed class Servers : IDisposable
         return meter.Charge(await run(), []);
     }
 
-    /// <summary>Waits until they take less than a quarter of a core, so that their background work does not slow the next system.</summary>
+    /// <summary>
+    /// Waits until the servers use less than a quarter of a core, so that their background work does not slow the next system.
+    /// </summary>
     public async Task SettleAsync(TimeSpan timeMax, CancellationToken stop)
     {
         var step = TimeSpan.FromMilliseconds(250);

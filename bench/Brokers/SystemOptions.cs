@@ -36,7 +36,7 @@ internal sealed class SystemOptions
     public async Task<BrokerKind[]> ReadAsync(ParseResult parsed, bool hasMetrics, CancellationToken stop)
     {
         var rivals = _rivals.Where(rival => rival.IsInstalled && Has(parsed, rival.Name)).ToList();
-        // A release of NATS that cannot sync would run twice.
+        // If this release of NATS cannot sync each write, its synced and unsynced variants are the same, so only one is run.
         if (rivals.Exists(static rival => rival.Name == "nats") && !NatsBroker.CanSync(await Servers.VersionAsync("nats-server", stop)))
         {
             rivals.RemoveAll(static rival => rival.Name == "nats-default");

@@ -57,7 +57,8 @@ internal sealed class WwBuild
 
     private sealed class Libraries(string folder) : AssemblyLoadContext
     {
-        // A library that the build lacks is an error. The default context would silently supply ours.
+        // A library that is missing from the build's folder is an error. Otherwise, the default load context would silently supply this
+        // program's copy.
         protected override Assembly? Load(AssemblyName assemblyName) =>
             assemblyName.Name!.StartsWith("Wetware.", StringComparison.Ordinal)
                 ? LoadFromAssemblyPath(Path.Combine(folder, assemblyName.Name + ".dll"))

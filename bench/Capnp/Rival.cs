@@ -33,7 +33,7 @@ internal static class Rival
                 UseShellExecute = false,
             }
         )!;
-        // The release, or why there is none, belongs to the results.
+        // The script's standard error names the C++ release, or says why none was found. It is printed with the results.
         var note = build.StandardError.ReadToEndAsync();
         var path = build.StandardOutput.ReadToEnd().Trim();
         build.WaitForExit();

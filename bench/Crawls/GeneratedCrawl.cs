@@ -17,7 +17,7 @@ internal sealed class GeneratedCrawl
     private const string Url = "https://www.example.org/articles/about/0000000000";
     private const int Digits = 10;
 
-    /// <summary>Consecutive URLs with the same host.</summary>
+    /// <summary>The number of consecutive URLs that have the same host.</summary>
     private const int Run = 5;
 
     private readonly DiskReplica _replica;

@@ -100,7 +100,10 @@ internal sealed class LargeCrawlBench(Cluster cluster, WideWeb web, CrawlClient 
         Check(status, (ulong)web.Proxy.Requests - status.Pages);
     }
 
-    /// <summary>A response without a result has named URLs that are not stored.</summary>
+    /// <summary>
+    /// Checks the counts. URLs may be missing from the frontier only for the <c>lost</c> responses, whose results and links were never
+    /// stored.
+    /// </summary>
     private void Check(CrawlStatus status, ulong lost)
     {
         var missing = web.Urls - (long)status.Found;

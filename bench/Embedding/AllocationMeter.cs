@@ -3,12 +3,14 @@ namespace Wetware.Bench.Embedding;
 /// <summary>Measures the managed bytes of the whole process for each operation of a load.</summary>
 internal static class AllocationMeter
 {
-    /// <summary>Bytes per operation below which it counts as free of allocations. The smallest object has 24.</summary>
+    /// <summary>
+    /// An operation counts as allocation-free below this average number of bytes. The smallest .NET object takes 24 bytes.
+    /// </summary>
     public const int Amortized = 16;
 
     /// <summary>
-    /// Windows in a round of a smoke run, whose caches still grow and whose machine may be slow. What each operation or batch allocates is
-    /// in all windows. Growth and periodic jobs are in few, and count only in a full run.
+    /// The number of windows into which a smoke run divides a round, to take their median. Allocations per operation or batch appear in
+    /// every window. Cache growth and periodic jobs appear in only a few, so the median ignores them; a full run counts them.
     /// </summary>
     public const int SmokeWindows = 15;
 
@@ -41,7 +43,7 @@ internal static class AllocationMeter
     public static Task<double> MeasureAsync(int count, CountedLoad load, CancellationToken stop) =>
         MeasureAsync(count, windows: 1, load, stop);
 
-    /// <summary>Divides that half into windows, and returns the median one.</summary>
+    /// <summary>Divides the middle half of a load into windows, and returns the bytes per operation of the median window.</summary>
     public static async Task<double> MeasureAsync(int count, int windows, CountedLoad load, CancellationToken stop)
     {
         var length = count / 2 / windows;

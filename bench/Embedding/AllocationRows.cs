@@ -72,7 +72,7 @@ internal sealed class AllocationRows
 
     /// <summary>An operation.</summary>
     /// <param name="Name">Its name in the table.</param>
-    /// <param name="BytesMax">The bytes per operation from which on the run fails.</param>
+    /// <param name="BytesMax">The bytes per operation at or above which the run fails.</param>
     /// <param name="MeasureAsync">Runs one round, and returns its bytes per operation.</param>
     internal sealed record Row(string Name, int BytesMax, Func<CancellationToken, Task<double>> MeasureAsync);
 }

@@ -17,7 +17,7 @@ internal static class DeclaredBench
 
     private static readonly HandlerOptions s_handling = new() { Concurrency = 16, Prefetch = InFlight };
 
-    /// <summary>Returns whether no declared path allocates an object more than its hand-written one.</summary>
+    /// <summary>Returns true if no declared path allocates more objects than its hand-written equivalent.</summary>
     public static async Task<bool> RunAsync(bool isSmoke, CancellationToken stop)
     {
         using var folder = new TemporaryFolder();
@@ -77,7 +77,7 @@ internal static class DeclaredBench
         CancellationToken stop
     )
     {
-        // The rates of two neighbours differ by a fifth at random, so a ratio within 2 % takes this many.
+        // The rates of adjacent rounds differ by about 20 % at random, so it takes 200 rounds to measure their ratio within 2 %.
         var (warmUps, count, each) = isSmoke ? (2, 7, 32) : (20, 200, 32);
         var order = Order.Like(new byte[HostLoads.PayloadBytes]);
         var results = Array.ConvertAll(paths, static _ => new List<Result>());
@@ -85,7 +85,7 @@ internal static class DeclaredBench
         {
             for (var turn = 0; turn < paths.Length; turn++)
             {
-                // No path always follows the same one.
+                // Odd rounds swap the two paths of each pair, so that no path always runs after the same other path.
                 var path = turn ^ (round & 1);
                 var handled = arrivals.Expect(each * InFlight);
                 var (before, started) = (AllocationMeter.Total, Stopwatch.GetTimestamp());
@@ -115,7 +115,7 @@ internal static class DeclaredBench
         var ratio = Median(declared.Zip(byHand, static (one, other) => one.Rate / other.Rate));
         var (handRate, rate) = (Median(byHand.Select(static one => one.Rate)), Median(declared.Select(static one => one.Rate)));
 
-        // Other work of the node only adds bytes.
+        // Background work of the node can only add allocations, so the minimum over all rounds is the best estimate.
         var (handBytes, bytes) = (byHand.Min(static one => one.Bytes), declared.Min(static one => one.Bytes));
         Console.WriteLine(Invariant($"| {name} | {handRate:N0}/s | {rate:N0}/s | {ratio:N2} | {handBytes:N0} | {bytes:N0} |"));
         var isRight = bytes < handBytes + AllocationMeter.Amortized;

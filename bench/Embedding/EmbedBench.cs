@@ -60,7 +60,7 @@ internal static class EmbedBench
         if (!isSmoke && parts.Contains("bytes"))
         {
             await loads.FillKeyHistoryAsync(stop);
-            // Single commands fill the cache of the log with other chunks than batches do.
+            // Fill the log's cache with single commands too, because they use different memory chunks than batches do.
             await loads.PublishAsync(Wetware.Raft.Log.LogLimits.CacheBytesDefault / HostLoads.PayloadBytes, published: null, stop);
         }
 

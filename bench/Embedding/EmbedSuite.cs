@@ -19,7 +19,7 @@ public class EmbedSuite
         _loads = await HostLoads.OpenAsync(_host.Node.Session, CancellationToken.None);
     }
 
-    /// <summary>A publish after the one before it. A purge keeps the queue short.</summary>
+    /// <summary>Sequential publishes. A purge keeps the queue short.</summary>
     [Benchmark(OperationsPerInvoke = 10 * Few)]
     public async Task Publish()
     {
@@ -27,7 +27,7 @@ public class EmbedSuite
         await _loads.PurgeAsync(CancellationToken.None);
     }
 
-    /// <summary>A publish of 256 callers.</summary>
+    /// <summary>Publishes from 256 concurrent callers.</summary>
     [Benchmark(OperationsPerInvoke = Many)]
     public async Task PublishConcurrently()
     {

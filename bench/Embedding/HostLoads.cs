@@ -81,7 +81,7 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
         }
     }
 
-    /// <summary>Reads at least so many records.</summary>
+    /// <summary>Queries the routing table until at least <c>count</c> records have been read.</summary>
     public async Task QueryAsync(int count, CancellationToken stop)
     {
         while (count > 0)
@@ -115,7 +115,7 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
         }
     }
 
-    /// <summary>The same with a handler, and <see cref="InFlight"/> messages at a time.</summary>
+    /// <summary>Consumes messages with a handler, <see cref="InFlight"/> at a time.</summary>
     public async Task ProcessAsync(int count, Action handled, CancellationToken stop)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(stop);

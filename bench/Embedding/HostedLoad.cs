@@ -7,7 +7,7 @@ namespace Wetware.Bench.Embedding;
 /// <param name="Call">How it publishes.</param>
 internal sealed record HostedLoad(bool IsLeader, HostedCall Call)
 {
-    /// <summary>Counts messages, not calls.</summary>
+    /// <summary>The number of messages in flight. A batch call counts once for each of its messages.</summary>
     public const int InFlight = 1_024;
 
     public string Name =>

@@ -7,8 +7,8 @@ using static System.FormattableString;
 namespace Wetware.Bench.Embedding;
 
 /// <summary>
-/// <c>bench locks</c>: the cost of an acquisition among few and many waiters, for the client and its embedded node together. It fails if
-/// the many cost more than twice as much.
+/// <c>bench locks</c>: the cost of an acquisition among few and many waiters, for the client and its embedded node together. It fails if an
+/// acquisition among many waiters costs more than twice as much as among few.
 /// </summary>
 internal static class LockBench
 {

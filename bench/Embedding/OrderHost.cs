@@ -23,7 +23,9 @@ internal static class OrderHost
 {
     private const string Name = "order-host";
 
-    /// <summary>The defaults of ASP.NET Core, where this program has others. The delay is 100 ms, in hexadecimal.</summary>
+    /// <summary>
+    /// Restores the runtime defaults of ASP.NET Core that this program overrides. The delay is hexadecimal: 0x64 is 100 ms.
+    /// </summary>
     private static readonly Dictionary<string, string> s_runtime = new()
     {
         ["DOTNET_gcServer"] = "1",
@@ -118,7 +120,7 @@ internal static class OrderHost
         return Results.Accepted();
     }
 
-    /// <summary>A collector would share the machine with the load.</summary>
+    /// <summary>Discards the telemetry, because a real collector would take CPU time from the benchmark.</summary>
     private sealed class NullExporter<T> : BaseExporter<T>
         where T : class
     {

@@ -19,7 +19,7 @@ internal static class PublishingHost
     private const int PayloadBytes = 256;
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The default of .NET, where this program has another. The delay is 100 ms, in hexadecimal.</summary>
+    /// <summary>Restores the .NET default that this program overrides. The delay is hexadecimal: 0x64 is 100 ms.</summary>
     private static readonly Dictionary<string, string> s_runtime = new() { ["DOTNET_TC_CallCountingDelayMs"] = "64" };
 
     public static Command Command()

@@ -12,7 +12,9 @@ internal sealed class FootprintBench(string program, TemporaryFolder folder, boo
 {
     private readonly int _starts = isSmoke ? 1 : 5;
 
-    /// <summary>How long processes are left alone before they are measured, for tiered compilation to end; and how long they are.</summary>
+    /// <summary>
+    /// How long the processes idle before a measurement, so that tiered compilation ends. The measurement lasts equally long.
+    /// </summary>
     private readonly TimeSpan _quiet = TimeSpan.FromSeconds(isSmoke ? 0.5 : 30);
 
     public static Command Command()

@@ -34,7 +34,7 @@ internal sealed class RandomKeys(IKeyClient client, int caller, int valueBytes)
     /// <summary>Puts a new key.</summary>
     public Task PutAsync() => client.PutAsync(Prepare(_count++), _value);
 
-    /// <summary>Reads any of its keys, of which it must have one.</summary>
+    /// <summary>Reads one of this caller's keys. The caller must have put at least one.</summary>
     public async Task GetAsync()
     {
         var key = Prepare(Random.Shared.Next(_count));

@@ -13,7 +13,9 @@ internal static class SoakBench
 {
     private const int SamplesMax = 60;
 
-    /// <summary>From this length on, a run that has met no snapshot or no scrubbing fails, because it has not shown their cost.</summary>
+    /// <summary>
+    /// A run of at least this length fails unless it includes both a snapshot and scrubbing, because it must show their cost.
+    /// </summary>
     private static readonly TimeSpan s_fullTime = TimeSpan.FromMinutes(5);
 
     public static Command Command()

@@ -26,7 +26,7 @@ internal static class ColdBench
         var first = TimeSpan.FromSeconds(Math.Min(FirstSeconds, schedule.Time.TotalSeconds));
         foreach (var kind in kinds)
         {
-            // Only the servers are to be cold, and not the code of their client.
+            // This unmeasured run warms up the client code, so that only the servers are cold in the measured rounds.
             await MeasureAsync(kind, [first], stop);
         }
 

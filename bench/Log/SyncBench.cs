@@ -72,7 +72,7 @@ internal static class SyncBench
                 batch[j] = new(new(1), group.LastIndex + (ulong)(j + 1), EntryType.Normal, payload);
             }
 
-            // Each round starts with another one, so that none always follows the same.
+            // Each round starts with a different write method, so that their order does not bias the result.
             for (var turn = 0; turn < ways.Length; turn++)
             {
                 var way = (round + turn) % ways.Length;

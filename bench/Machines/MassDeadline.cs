@@ -29,7 +29,7 @@ internal sealed class MassDeadline(Cluster cluster, MassDeadline.Kind kind, int 
         /// <summary>Messages expire. A time to live starts at the leader, so the deadlines differ by the latency of a batch.</summary>
         Expiries,
 
-        /// <summary>Keys expire, with the same differences.</summary>
+        /// <summary>Keys expire. Their deadlines also differ by the latency of a batch.</summary>
         Keys,
     }
 

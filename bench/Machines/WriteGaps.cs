@@ -73,7 +73,7 @@ internal sealed class WriteGaps(Cluster cluster)
             Array.ForEach(writers, static writer => writer.Reset());
             fail(leader);
 
-            // An answer that was under way may still arrive.
+            // A reply that was sent before the fault may still arrive, and must not count as progress.
             await Task.Delay(s_after, cancellationToken);
             await Task.WhenAll(writers.Select(writer => writer.ProgressAsync(s_patience, cancellationToken)));
             (ofLeader[i], ofOthers[i]) = (
@@ -88,7 +88,9 @@ internal sealed class WriteGaps(Cluster cluster)
         Report.Row("the same: the slowest client of the other nodes", ofOthers, "s");
     }
 
-    /// <summary>Finds the leader of the last group, once that is where its place says.</summary>
+    /// <summary>
+    /// Finds the leader of the last group. With several groups, first waits until that group is led by its preferred node.
+    /// </summary>
     private async Task<RealHost> FindLeaderAsync(CancellationToken stop)
     {
         var views = await cluster.SettledAsync(stop);

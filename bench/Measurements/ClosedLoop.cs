@@ -46,7 +46,7 @@ internal sealed class ClosedLoop : IDisposable
         }
     }
 
-    /// <summary>Lets the callers work until so many operations have returned since the start, and for at least a moment.</summary>
+    /// <summary>Lets the callers work until <c>total</c> operations have returned since the start. Always waits at least briefly.</summary>
     public async Task WaitForTotalAsync(long total, CancellationToken stop)
     {
         do

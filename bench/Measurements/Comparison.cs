@@ -30,7 +30,7 @@ internal sealed class Comparison(Schedule schedule)
     /// <summary>Whether the later loads are variants of the first one, and are compared with it.</summary>
     public bool HasVariants { get; init; }
 
-    /// <summary>Warms each cell up. Then they take turns, so that a change of the machine's speed reaches all.</summary>
+    /// <summary>Warms up each cell. Then the cells take turns, so that a change in the machine's speed affects all of them.</summary>
     public async Task MeasureAsync(params IReadOnlyList<Cell> cells)
     {
         foreach (var cell in cells)
@@ -129,7 +129,7 @@ internal sealed class Comparison(Schedule schedule)
     /// <summary>A load on a system, with the function that runs it for a time and checks what was stored.</summary>
     internal sealed record Cell(string Load, string System, Func<TimeSpan, Task<Round>> RunAsync)
     {
-        /// <summary>The warm-up, if that is not a round.</summary>
+        /// <summary>A separate warm-up function; null to warm up with an ordinary round.</summary>
         public Func<TimeSpan, Task<Round>>? WarmUpAsync { get; init; }
     }
 }

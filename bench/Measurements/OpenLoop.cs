@@ -29,7 +29,7 @@ internal sealed class OpenLoop : IDisposable
     private readonly Func<ValueTask> _call;
     private long _start;
 
-    // The generator counts as one until it has ended.
+    // Starts at 1 for the generator itself, so that the count cannot reach zero before all operations have begun.
     private int _inFlight = 1;
 
     private OpenLoop(Func<ValueTask> call) => _call = call;

@@ -23,6 +23,6 @@ internal sealed record Round(long Operations, TimeSpan Time, Percentiles Latency
     /// <summary>The bytes that an operation stores: a message with its headers, or a value.</summary>
     public int? PayloadBytes { get; init; }
 
-    /// <summary>The managed bytes of the callers' process.</summary>
+    /// <summary>The managed bytes that the callers' process has allocated.</summary>
     public long? AllocatedBytes { get; init; }
 }

@@ -3,7 +3,9 @@ namespace Wetware.Bench.Measurements;
 /// <summary>The warm-up and the rounds, which are the same for every system of a comparison.</summary>
 internal sealed record Schedule(TimeSpan WarmUp, int Rounds, TimeSpan Time)
 {
-    /// <summary>Shorter rounds miss snapshots, collections and the end of a disk's burst, and so change the order of systems.</summary>
+    /// <summary>
+    /// Shorter rounds would miss snapshots, garbage collections and the end of a disk's burst rate, and so rank the systems differently.
+    /// </summary>
     public static Schedule Default { get; } = new(TimeSpan.FromSeconds(20), 3, TimeSpan.FromSeconds(20));
 
     public static Schedule Smoke { get; } = new(TimeSpan.FromMilliseconds(50), 1, TimeSpan.FromMilliseconds(100));

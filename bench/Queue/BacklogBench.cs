@@ -136,7 +136,7 @@ internal sealed class BacklogBench(int messages, CancellationToken stop) : IDisp
             await AddAsync();
             Print($"join: {(double)_seen.Length * PayloadBytes / (1 << 20) / watch.Elapsed.TotalSeconds:0} MiB/s");
             Report("joined");
-            // Its next snapshot would need room for another copy of the messages.
+            // Remove the new node again, because its next snapshot would need disk space for another copy of the messages.
             _nodes[^1].Dispose();
             Directory.Delete(_places[^1].Folder, recursive: true);
             _nodes.RemoveAt(_nodes.Count - 1);

@@ -19,7 +19,7 @@ internal static class CaptureBench
 
     private static int Run(bool isSmoke)
     {
-        // Payloads are tiny, but a chunk has about as many as with 1 KB each.
+        // The payloads are tiny, so the chunks are small too: each holds about as many messages as a normal chunk of 1 KB payloads.
         using var machine = new QueueMachine(
             new(6 << 20, static () => new MemoryPayloadFiles()) { ChunkBytes = 24 << 10, CopiedBytesMax = 0 }
         );

@@ -67,7 +67,7 @@ internal static class PutBench
         }
     }
 
-    /// <summary>Microseconds of this process for each of some operations.</summary>
+    /// <summary>Returns this process's CPU time per operation, in microseconds.</summary>
     private static double Measure(int operations, Action run)
     {
         var before = Environment.CpuUsage.TotalTime;

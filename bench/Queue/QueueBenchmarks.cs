@@ -72,7 +72,7 @@ public class QueueBenchmarks : IDisposable
         }
     }
 
-    /// <summary>Gives the machine back.</summary>
+    /// <summary>Disposes the queue machine.</summary>
     [GlobalCleanup]
     public void Dispose()
     {

@@ -11,7 +11,7 @@ internal static class FailoverBench
 {
     private const int Seeds = 10_000;
 
-    /// <summary>So many that a few unlucky seeds do not decide about one in a hundred.</summary>
+    /// <summary>Enough seeds that a few unlucky ones do not decide the 99th percentile.</summary>
     private const int SmokeSeeds = 500;
 
     public static bool Run(bool isSmoke)

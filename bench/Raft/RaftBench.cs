@@ -3,7 +3,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Raft;
 
-/// <summary>Consensus, part by part.</summary>
+/// <summary>Runs the benchmarks of each part of Raft.</summary>
 internal static class RaftBench
 {
     public static Command Command() =>

@@ -35,7 +35,7 @@ internal static class AdmissionBench
             var (without, with) = (new List<double>(), new List<double>());
             for (var i = 0; i < rounds; i++)
             {
-                // The one that runs second may find a faster or slower processor.
+                // Alternate the order, because the variant that runs second may find the processor faster or slower.
                 var isFirst = i % 2 == 0;
                 (isFirst ? without : with).Add(await MeasureAsync(isFirst ? null : options, load, s_pause));
                 (isFirst ? with : without).Add(await MeasureAsync(isFirst ? options : null, load, s_pause));
@@ -50,7 +50,10 @@ internal static class AdmissionBench
         return 0;
     }
 
-    /// <summary>Measures a new connection each time, because their threads differ more than the two kinds do.</summary>
+    /// <summary>
+    /// Uses a new connection for each measurement, because speed varies more between the threads of two connections than between the two
+    /// variants.
+    /// </summary>
     private static async Task<double> MeasureAsync(RpcOptions? options, string[] load, TimeSpan warmUp)
     {
         await using var pair = options is null

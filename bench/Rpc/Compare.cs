@@ -5,7 +5,9 @@ using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Rpc;
 
-/// <summary>Compares the loads with the same in a rival. The two take turns, and each round has a new client and a new server process.</summary>
+/// <summary>
+/// Runs the same loads on Wetware and on another RPC system. They take turns, and each round has new client and server processes.
+/// </summary>
 internal static class Compare
 {
     private static readonly Row[] s_rows =
@@ -79,7 +81,7 @@ internal static class Compare
         return 0;
     }
 
-    /// <summary>Finds the count that takes a peer about the time of a round.</summary>
+    /// <summary>Finds the number of operations that an implementation completes in about the time of one round.</summary>
     private static async Task<Row> FitAsync(Peer peer, Row row, TimeSpan time)
     {
         var figures = await OnceAsync(peer, row);
@@ -92,7 +94,7 @@ internal static class Compare
         var path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
         try
         {
-            // rate=62123 p50=14.9 p99=19.7, or MB/s=2708.4
+            // The client prints a line such as "rate=62123 p50=14.9 p99=19.7" or "MB/s=2708.4".
             var line = await peer.RunAsync(
                 row.Options + (row.IsUnix ? "unix:" + path : $"127.0.0.1:{FreePort()}"),
                 [.. row.Load, $"{row.Count}"]

@@ -8,7 +8,9 @@ internal static class ManyAtOnce
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(150);
 
-    /// <summary>How long the nodes are observed after all know each other. By then, doubts from the start are decided.</summary>
+    /// <summary>
+    /// How long the nodes are observed after all know each other. By then, any suspicion of failure raised during the start is resolved.
+    /// </summary>
     private static readonly TimeSpan s_after = TimeSpan.FromSeconds(8);
 
     /// <returns>Whether all nodes found each other, and none was declared dead.</returns>

@@ -50,7 +50,7 @@ internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMe
             {
                 Location = Path.Combine(folder, $"{index}"),
                 ChunkSize = 16 << 20,
-                // Its reference names this as the fastest for writes.
+                // DotNext's documentation names this strategy as the fastest for writes.
                 MemoryManagement = WriteAheadLog.MemoryManagementStrategy.PrivateMemory,
             },
             IStateMachine.CreateNoOp(1L << 40)
@@ -63,7 +63,7 @@ internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMe
     public async Task LeadAsync()
     {
         await member.WaitForLeadershipAsync(default);
-        // After a first command, the leader's own entry is in the log, and cannot count as one of a load.
+        // Commit one command first. Then the entry that a new leader appends is already in the log, and is not counted as part of a load.
         await NewCaller([0])();
     }
 

@@ -48,7 +48,7 @@ internal static class MachineBench
         isRight &= await GateAsync(ours, ours.Leader, "the leader", isSmoke);
         isRight &= await GateAsync(ours, (ours.Leader + 1) % MemberGroup.Size, "a follower", isSmoke);
 
-        // The checks have warmed these members up, which a comparison must not profit from.
+        // The allocation checks have warmed up these members. For a fair comparison, start new ones.
         using var fresh = isSmoke ? null : new MemberGroup(Ours, folder.Take(), limit.Token);
         if (fresh is not null)
         {

@@ -7,16 +7,20 @@ using static System.FormattableString;
 
 namespace Wetware.Bench.StateMachines;
 
-/// <summary>One of the three processes. It prints a line when it has started, answers each line of its input, and ends with that.</summary>
+/// <summary>
+/// One of the three processes. It prints a line when it has started, answers each line of its input, and exits when its input ends.
+/// </summary>
 internal static class MemberProcess
 {
     /// <summary>Asks whether the member leads all three.</summary>
     public const string Leads = "leads";
 
-    /// <summary>With the windows of a round: asks for the bytes per command of <see cref="AllocationMeter.MedianAsync"/>.</summary>
+    /// <summary>
+    /// A request, followed by the number of windows per round, for the bytes per command of <see cref="AllocationMeter.MedianAsync"/>.
+    /// </summary>
     public const string Gate = "gate";
 
-    /// <summary>With the callers and the milliseconds: asks for a <see cref="Round"/> as JSON.</summary>
+    /// <summary>A request, followed by the number of callers and the duration in milliseconds, for a <see cref="Round"/> as JSON.</summary>
     public const string Load = "load";
 
     private const int CommandBytes = 16;
@@ -46,7 +50,7 @@ internal static class MemberProcess
 
     private static async Task<double> GateAsync(IMember member, int windows)
     {
-        // A node keeps each entry until the cache of its log is full.
+        // Fill the log's cache first. Until it is full, a node keeps every entry in memory, which would count as allocation.
         const int FillBytes = 256;
         await DriveAsync(member, GateCallers, static own => own * GateCallers * FillBytes < LogLimits.CacheBytesDefault, FillBytes);
         return await AllocationMeter.MedianAsync(() => AllocationMeter.MeasureAsync(GateCommands, windows, RunAsync, default));
@@ -73,7 +77,7 @@ internal static class MemberProcess
             : throw new InvalidOperationException($"{round.Operations} commands have returned, but the machine has counted {counted}");
     }
 
-    /// <summary>Each caller executes commands while a function of their number says so. Returns the number of all.</summary>
+    /// <summary>Each caller executes commands while <c>goesOn</c> returns true for its own count so far. Returns the total count.</summary>
     private static async Task<long> DriveAsync(IMember member, int callers, Func<long, bool> goesOn, int commandBytes = CommandBytes)
     {
         return (await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => CallAsync(member.NewCaller(new byte[commandBytes]))))).Sum();

@@ -8,7 +8,7 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Bench.Suites;
 
-/// <summary>One Cap'n Proto message built, framed, read back from its frame and checked: 0 B.</summary>
+/// <summary>One Cap'n Proto message built, framed, read back from its frame and checked. Must not allocate.</summary>
 [BenchmarkCategory("frame")]
 public partial class FrameRoundTrip : IDisposable
 {

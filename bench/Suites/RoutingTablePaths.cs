@@ -59,7 +59,7 @@ public class RoutingTablePaths
         _dictionary[record.Profile.Peer] = record with { Seq = record.Seq + 1 };
     }
 
-    /// <summary>The hundred records of one region, walked in order: 0 B.</summary>
+    /// <summary>The hundred records of one region, walked in order. Must not allocate.</summary>
     [Benchmark]
     [BenchmarkCategory("query")]
     [ZeroAllocation]

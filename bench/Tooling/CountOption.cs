@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Wetware.Tooling;
 
-/// <summary>How many of something.</summary>
+/// <summary>A command-line option whose value is a count.</summary>
 internal sealed class CountOption : Option<int>
 {
     /// <summary>Makes the option.</summary>

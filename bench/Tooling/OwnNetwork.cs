@@ -9,7 +9,7 @@ namespace Wetware.Tooling;
 /// </summary>
 internal static class OwnNetwork
 {
-    /// <summary>The namespace of the process that started this one in another.</summary>
+    /// <summary>The environment variable in which the parent process passes its own network namespace to the child.</summary>
     private const string OuterVariable = "WETWARE_OUTER_NETWORK";
 
     public static bool IsEntered => Environment.GetEnvironmentVariable(OuterVariable) is { } outer && outer != Current;

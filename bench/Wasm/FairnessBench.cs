@@ -15,7 +15,8 @@ internal static class FairnessBench
 
     public static int Run(bool smoke)
     {
-        // A worker of the pool that spins yields a whole slice to a program. So ww turns that off, and so does this measurement.
+        // A spinning thread-pool worker yields a whole time slice to a busy program. So ww disables the spinning, and so does this
+        // benchmark.
         const string SpinLimit = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit";
         if (!smoke && Environment.GetEnvironmentVariable(SpinLimit) is null)
         {

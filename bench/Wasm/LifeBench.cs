@@ -7,7 +7,9 @@ using Wetware.Wasmtime;
 
 namespace Wetware.Bench.Wasm;
 
-/// <summary>Measures both ends of a life: a new instance, and the time from a kill to the report of the end.</summary>
+/// <summary>
+/// Measures the start and the end of a program: creating an instance, and the time from a kill until the exit is reported.
+/// </summary>
 internal static class LifeBench
 {
     // A program that calls itself 20,000 times, and then spins.

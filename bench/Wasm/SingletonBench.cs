@@ -78,7 +78,7 @@ internal static class SingletonBench
             );
         }
 
-        // A single kill is the smoke run, which has no bar.
+        // A run with a single kill is a smoke run, which does not enforce the time limit.
         return kills == 1 || times.TrueForAll(one => one.Seconds <= seconds + MarginSeconds) ? 0 : 1;
     }
 
