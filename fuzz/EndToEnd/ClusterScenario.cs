@@ -15,7 +15,9 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
 
     private static readonly TimeSpan s_duration = TimeSpan.FromSeconds(20);
 
-    /// <summary>TCP can take as long to notice that a link works as the link was cut.</summary>
+    /// <summary>
+    /// The time limit for recovery. TCP backs off its retransmissions, so after an outage it can stay silent for as long again.
+    /// </summary>
     private static readonly TimeSpan s_recoveryMax = TimeSpan.FromMinutes(2);
 
     private readonly BulkStream _bulk = new();
@@ -176,7 +178,10 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
         return null;
     }
 
-    /// <summary>Progress after healing: what <paramref name="findLack"/> names must go away in bounded time.</summary>
+    /// <summary>
+    /// Waits until <paramref name="findLack"/>, which describes what is still missing, returns null. Fails if that takes too long after the
+    /// faults have ended.
+    /// </summary>
     private async Task EventuallyAsync(Func<Task<string?>> findLack)
     {
         var deadline = cluster.Elapsed + s_recoveryMax;

@@ -4,7 +4,10 @@ using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd;
 
-/// <summary>Every third seed runs web hosts under generated faults. The others take turns at the trials and the drills, one of each.</summary>
+/// <summary>
+/// Every third seed runs web hosts under generated faults. Each other seed runs one trial (a component among stubs) and one drill (an
+/// operator's procedure on a cluster), in rotation.
+/// </summary>
 internal static class DefaultMix
 {
     private static readonly Func<Drill, Task>[] s_drills =

@@ -44,7 +44,8 @@ internal sealed class DetachedScenario(SimulatedCluster cluster)
 
     private async Task RunAsync()
     {
-        // A paused process outlives its lock, and only its token shows that. So every second run has no pauses, and checks the processes.
+        // A paused process keeps running after its lock has expired, and only its fencing token shows that. So every second run has no
+        // pauses, and checks that the singleton's processes never overlap.
         var faults =
             cluster.Argument.Length > 0
                 ? Enum.Parse<SimulatedFaults>(cluster.Argument)
@@ -97,7 +98,7 @@ internal sealed class DetachedScenario(SimulatedCluster cluster)
         }
     }
 
-    /// <summary>Waits for one process on each node, and for so many others.</summary>
+    /// <summary>Waits until one process runs on each node, plus <c>others</c> further processes.</summary>
     private async Task SettleAsync(WetwareSession session, int others)
     {
         for (var deadline = cluster.Elapsed + s_recoveryMax; await AskAsync() is { } lack; await Task.Delay(500))

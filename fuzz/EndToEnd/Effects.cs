@@ -16,7 +16,7 @@ internal sealed class Effects(string queueName)
 
     public void Note(long id, CallOutcome outcome) => _outcomes[id] = outcome;
 
-    /// <summary>What is still missing; null for nothing.</summary>
+    /// <summary>Returns a description of what is still missing; null if nothing is.</summary>
     public async Task<string?> AuditAsync(WetwareSession session)
     {
         var stored = new HashSet<long>();

@@ -49,7 +49,7 @@ internal sealed class Entries(SimulatedCluster cluster, WetwareClient client, We
             }
             catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
             {
-                // The next node gets the same key.
+                // Retry at the next node with the same idempotency key.
             }
 
             await Task.Delay(100 << attempt);
@@ -60,7 +60,9 @@ internal sealed class Entries(SimulatedCluster cluster, WetwareClient client, We
 
     private SimulatedHost NodeOf(int number) => cluster.Nodes[number % cluster.Nodes.Count];
 
-    /// <summary>A client hides each outage that is shorter than its retry timeout.</summary>
+    /// <summary>
+    /// Calls through the default client, and checks that it does not give up during an outage much shorter than its retry timeout.
+    /// </summary>
     private async Task<T> CallPatientlyAsync<T>(Func<WetwareSession, Task<T>> work)
     {
         var began = cluster.Elapsed;

@@ -22,14 +22,14 @@ internal static class Expect
     public static void Between(double least, double most, double actual, [CallerArgumentExpression(nameof(actual))] string what = "") =>
         Violation.Unless(actual >= least && actual <= most, $"{what} is {actual:0.###}, not from {least:0.###} to {most:0.###}");
 
-    /// <summary>A text contains a part, or both are null.</summary>
+    /// <summary>Expects that the text contains the part, or that both are null.</summary>
     public static void Says(string? part, string? text, [CallerArgumentExpression(nameof(text))] string what = "") =>
         Violation.Unless(
             part is null ? text is null : text?.Contains(part, StringComparison.Ordinal) == true,
             $"{what} is '{text}', and must say '{part}'"
         );
 
-    /// <summary>An action is one that the first applicable rule allows, or empty if no rule applies.</summary>
+    /// <summary>Expects an action that the first applicable rule allows, or an empty action if no rule applies.</summary>
     public static void FirstOf(IEnumerable<IEnumerable<string>> rules, string action)
     {
         var allowed = rules.Select(Enumerable.ToList).FirstOrDefault(static actions => actions.Count > 0, [""]);
@@ -96,7 +96,7 @@ internal static class Expect
     public static Task UntilAsync(double seconds, Func<Task<bool>> holds, [CallerArgumentExpression(nameof(holds))] string what = "") =>
         PassesAsync(seconds, async () => That(await holds(), what));
 
-    /// <summary>Repeats a check until the cluster has come to pass it.</summary>
+    /// <summary>Repeats a check until it passes, for at most <c>seconds</c>.</summary>
     public static async Task PassesAsync(double seconds, Func<Task> check)
     {
         var retry = new Retry(TimeSpan.FromMilliseconds(50))

@@ -46,7 +46,7 @@ internal sealed class LineCoverage
 
     public string[] Images { get; }
 
-    /// <summary>In the worker.</summary>
+    /// <summary>Runs in the simulator's worker process.</summary>
     public static async Task RunAsync(SimulatedCluster cluster)
     {
         await DefaultMix.RunAsync(cluster);

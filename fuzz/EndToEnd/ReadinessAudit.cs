@@ -6,7 +6,7 @@ namespace Wetware.Fuzz.EndToEnd;
 /// <summary>Runs in each copy, and fails if its node stays ready while it cannot serve a read.</summary>
 internal sealed class ReadinessAudit(WetwareNode node) : BackgroundService
 {
-    /// <summary>Counted in probes, because a pause of the process stops those too.</summary>
+    /// <summary>The limit is a number of probes and not a time, so that a pause of the process does not count against it.</summary>
     private const int ProbesMax = 25;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);

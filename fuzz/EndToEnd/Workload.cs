@@ -82,7 +82,7 @@ internal sealed class Workload(SimulatedCluster cluster, Entries entries, Watche
         }
     }
 
-    /// <summary>What is still missing; null for nothing.</summary>
+    /// <summary>Returns a description of what is still missing; null if nothing is.</summary>
     public async Task<string?> AuditAsync(WetwareSession session) =>
         await _results.AuditAsync(session) ?? await _receipts.AuditAsync(session);
 

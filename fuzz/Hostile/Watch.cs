@@ -14,9 +14,7 @@ internal sealed class Watch(RealHost machine)
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
     private static readonly WetwareClientOptions s_options = WetwareClientOptions.Default with { Timeout = s_patience };
 
-    /// <summary>
-    /// The slowest answers that are fast enough in any case, in milliseconds. The attackers run on the same machine, and take most of it.
-    /// </summary>
+    /// <summary>A latency up to this many milliseconds always passes. The attackers run on the same machine, and take most of it.</summary>
     private const double SlowMillisecondsMin = 500;
 
     /// <summary>What a node may need besides the quota of its peers, in MB: answers, and garbage between two collections.</summary>
@@ -28,7 +26,7 @@ internal sealed class Watch(RealHost machine)
     /// <summary>What attackers may store for good, in MB, by the limits of a node with this heap: bytecode, anchors and paths.</summary>
     private const long MegabytesStored = 32 + 16 + 8;
 
-    /// <summary>The number of answers that are needed to tell what most of them take.</summary>
+    /// <summary>The minimum number of answers for a meaningful p99.</summary>
     private const int TimesMin = 200;
 
     private readonly List<double> _times = [];
@@ -38,10 +36,10 @@ internal sealed class Watch(RealHost machine)
     /// <summary>The most memory that the node took since <see cref="Begin"/>, in MB.</summary>
     public long PeakMegabytes { get; private set; }
 
-    /// <summary>The time in which 99 of 100 questions since <see cref="Begin"/> were answered, in milliseconds.</summary>
+    /// <summary>The p99 latency since <see cref="Begin"/>, in milliseconds.</summary>
     public double SlowMilliseconds => Percentile(99);
 
-    /// <summary>That time as a multiple of the time before all attacks.</summary>
+    /// <summary>The current p99 latency divided by the p99 before all attacks.</summary>
     public double Slowdown => SlowMilliseconds / _quiet.Milliseconds;
 
     private double[] Times
@@ -88,7 +86,7 @@ internal sealed class Watch(RealHost machine)
     /// <returns>What is wrong if the node answers other clients too slowly; null otherwise.</returns>
     public string? ExcessTime(IEnumerable<Watch> others)
     {
-        // Of few answers, the p99 is a single one. But a node that starves gives few, so their median is judged.
+        // With few answers, the p99 would be a single sample. A starved node gives few answers and must still be judged, so use the median.
         var rank = Times.Length < TimesMin ? 50 : 99;
         var usual = others.Select(static other => other.SlowMilliseconds).Append(_quiet.Milliseconds).Max();
         return Percentile(rank) is var time && time > Math.Max(2 * usual, SlowMillisecondsMin)

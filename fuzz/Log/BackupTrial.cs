@@ -6,7 +6,9 @@ using static Wetware.Fuzz.Log.TrialFailure;
 
 namespace Wetware.Fuzz.Log;
 
-/// <summary>A backup shows its data only if it is whole. Otherwise, its valid start ends before the defect. It needs a real file.</summary>
+/// <summary>
+/// A backup file yields its data only if it is intact. Otherwise, its valid prefix must end before the defect. This trial uses a real file.
+/// </summary>
 internal sealed class BackupTrial(ulong seed)
 {
     private const int Chunk = LogLimits.SnapshotChunkBytes;

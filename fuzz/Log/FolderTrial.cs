@@ -106,7 +106,8 @@ internal sealed class FolderTrial(ulong seed)
         var name = BatchOf(_random.Chance(0.7) ? _last : 1 + _random.Below(_last)).Name;
         var bytes = _disk.Contents(name);
         int[] sectors = [24, 24, 96, _random.Between(0, 383)];
-        // Where small segments exist, only the header tells them from cut ones.
+        // If the format allows small segments, only the header distinguishes them from truncated ones. So damage the header only in older
+        // formats.
         bytes[0] ^= (byte)(_format < SegmentSizes.FormatMin ? 1 : 0);
         _disk.Replace(name, bytes.AsSpan(0, Math.Min(bytes.Length, sectors[_random.Below(4)] * Sector)));
         Live(RequireWhole, mayRefuse: true);
@@ -116,7 +117,7 @@ internal sealed class FolderTrial(ulong seed)
     {
         var (name, at) = BatchOf(_last);
         var bytes = _disk.Contents(name);
-        // The first batch of a segment has the link, without which a stray frame has no expected number.
+        // Never move the first batch of a segment. It has the link record, which tells recovery which batch numbers to expect.
         if (at > Sector && at + (2 * BatchBytes) <= bytes.Length)
         {
             var target = _random.Between((at + BatchBytes) / Sector, (bytes.Length - BatchBytes) / Sector) * Sector;

@@ -6,15 +6,15 @@ using Wetware.Testing.Disks;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Loses whole batches, which are zeroed or overwritten by an earlier one, also at the end of a segment. Each later start must doubt all
-/// that they could have changed, until a later record settles it.
+/// Loses whole batches, which are zeroed or overwritten by an earlier one, also at the end of a segment. Each later start must treat as
+/// unknown everything that the lost batches could have changed, until a later record settles it.
 /// </summary>
 internal sealed class HoleTrial(ulong seed)
 {
     private const int Sector = 512;
     private const int BatchBytes = 2 * Sector;
 
-    /// <summary>Each has a batch of its own. With the batch of the link, they fill the first segment.</summary>
+    /// <summary>Each entry is written in its own batch. Together with the batch of the link record, they fill the first segment.</summary>
     private const int Entries = 6;
 
     private static readonly LogOptions s_options = Logs.Small with { SegmentBytes = 16 * Sector };
@@ -35,11 +35,11 @@ internal sealed class HoleTrial(ulong seed)
             TrialFailure.Unless(log.Recovery.LostBatches == (ulong)count && log.Group(new(2)).IsHardStateUnknown);
             TrialFailure.Unless(group.IsHardStateUnknown == !isVoteLater && group.IsTailUncertain == (last == Entries && !isSnapshotLater));
             TrialFailure.Unless(isSnapshotLater ? !group.HasUnknown : group is { HasUnknown: true, LastIndex.Value: 1 });
-            // Nothing is replayed that the links skip: it may not be on the disk.
+            // Recovery must not replay data that the link records skip, because that data may not be durable.
             TrialFailure.Unless(log.Recovery.Bytes == (2 * s_options.SegmentBytes) - Sector);
             if (!isSnapshotLater)
             {
-                // A leader fills the hole. What is stored behind it may not follow these entries.
+                // A leader fills the hole. The entries stored after the hole may belong to a different history than the new entries.
                 group.DoubtBehindLost();
                 group.Append(2, 2, (ulong)last);
                 TrialFailure.Unless(group.LastIndex.Value == (ulong)last);
@@ -115,7 +115,7 @@ internal sealed class HoleTrial(ulong seed)
 
         if (_random.Chance(0.3))
         {
-            // The length of the link record, whose copy must stand in.
+            // Damage the length of the link record, so that recovery must use the record's copy.
             bytes[Sector + 4] ^= 1;
         }
 

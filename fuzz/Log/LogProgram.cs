@@ -97,7 +97,7 @@ internal sealed class LogProgram
                     new(model.Offset + _prng.Below(2))
                 );
                 state = _prng.Chance(0.5) ? state : state with { LostUpTo = new(1 + _prng.Below(3)), LostIn = new(1 + ((ulong)_turn % 2)) };
-                // Two records, of which a crash may leave the first.
+                // The hard state is written as two records, and a crash may keep only the first.
                 var (lostUpTo, lostIn) = (state.LostUpTo, state.LostIn);
                 Change(i, model with { HardState = model.HardState with { LostUpTo = lostUpTo, LostIn = lostIn } });
                 Change(i, model with { HardState = state });

@@ -37,7 +37,7 @@ internal static class Logs
         }
     }
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>Returns the names of the segment files, the oldest first.</summary>
     public static string[] Segments(SimulatedDisk disk) => [.. disk.List().Where(static name => FileNames.TrySegment(name, out _))];
 
     public static uint SaltOf(string segment) =>

@@ -120,7 +120,8 @@ internal sealed class LongLogTrial(ulong seed)
 
     private void CompareRange(GroupLog group, int from, int until)
     {
-        // Reads from the disk do not count the prefixes of lengths. For three entries, these are less than another entry.
+        // Reads from disk do not count length prefixes toward the size limit. With at most three entries, the difference is too small to
+        // admit another entry.
         var (read, wanted) = (new EntryBuffer(), _entries[from.._random.Between(from + 1, Math.Min(from + 3, until))]);
         var limit = wanted.Count == 1 ? 0 : (ulong)wanted.Sum(static entry => (long)entry.EncodedBytes);
         TrialFailure.Unless(group.Entries(At(from), At(until), limit, read) == LogRead.Ok && read.Count == wanted.Count);

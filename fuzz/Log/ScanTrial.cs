@@ -66,7 +66,8 @@ internal sealed class ScanTrial(ulong seed) : IRecordSink
         _batches.ForEach(Damage);
         var isForged = !isLast && _random.Chance(0.3) && Forge(_random.Pick<Batch>([.. _batches]).Frame, segment.Salt);
 
-        // Only the frame has the upper half of a number.
+        // Only a batch's frame stores the upper 32 bits of its number. So a large first number is withheld from the scan only if that frame
+        // is intact.
         first = _random.Chance(0.3) && (first <= uint.MaxValue || IsWhole(_batches[0].Frame)) ? 0 : first;
         var zeros = _bytes.Length - _bytes.AsSpan().TrimEnd((byte)0).Length;
         var found = Report(

@@ -86,7 +86,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
             Commit(log);
         }
 
-        // The next start repeats the last batch. This one is small, and not the first of its segment.
+        // The next start writes the last batch again. So end with a small batch that is not the first of its segment.
         for (var votes = 0; votes == 0 || _position == 3 * Sector; votes++)
         {
             Vote(log);
@@ -170,7 +170,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
         UnlessLive(Logs.Segments(_disk).Length == _segments.Count);
         room.EndLoan();
         Look(log);
-        // The second look finds the segment that the first one has made.
+        // The second call finds the segment that the first call has created.
         Look(log);
         _prepared = _prepared > 0 ? NextSize : 0;
     }

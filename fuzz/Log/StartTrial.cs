@@ -200,7 +200,9 @@ internal sealed class StartTrial(ulong seed)
         Live(log => Unless(log.Recovery.LostBatches > 0 && log.Group(new(1)).StoredLast.Value == _last));
     }
 
-    /// <summary>The doubts of an idle group outlive the segments that show the loss.</summary>
+    /// <summary>
+    /// An idle group's vote and log tail stay marked as uncertain, even after the segments that showed the loss are deleted.
+    /// </summary>
     private void LoseTail()
     {
         _disk.Delete(_chain[^1]);

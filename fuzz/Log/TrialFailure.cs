@@ -29,7 +29,7 @@ internal sealed class TrialFailure(string message) : Exception(message)
     }
 
     /// <summary>
-    /// It is unsafe if something happens that is not allowed, and a lack of progress if it is allowed and does not happen.
+    /// Reports a safety failure if something forbidden happens, and a liveness failure if something allowed does not happen.
     /// </summary>
     public static void UnlessExactly(
         bool happens,
@@ -48,7 +48,7 @@ internal sealed class TrialFailure(string message) : Exception(message)
     public static bool Throws<T>(Action action)
         where T : Exception => MessageOf<T>(action).Length > 0;
 
-    /// <summary>Empty if nothing is thrown.</summary>
+    /// <summary>Returns the message of the exception that the action throws; empty if it throws none.</summary>
     public static string MessageOf<T>(Action action)
         where T : Exception
     {

@@ -126,7 +126,7 @@ internal sealed class UpkeepTrial(ulong seed)
             Unless(group.ReadStored(entry.Index).HasValue == (header == own));
         }
 
-        // A move must not take damage for an entry that is gone.
+        // Moving entries out of the oldest segment must not mistake a damaged entry for one that is no longer needed.
         _disk.CorruptAt(name, at);
         group.Append(1, 2, 2, log.EntryBytesMax);
         log.Commit();
@@ -136,7 +136,7 @@ internal sealed class UpkeepTrial(ulong seed)
         UnlessLive(!log.Room.IsSparse);
     }
 
-    /// <summary>The core gets no entry from behind one that its storage cannot read.</summary>
+    /// <summary>The Raft core must not get any entry that follows an unreadable entry.</summary>
     private void HideDamage(WriteAheadLog log, WatchedDisk files)
     {
         var (group, read) = (log.Group(new(1)), new EntryBuffer());

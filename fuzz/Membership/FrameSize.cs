@@ -7,7 +7,9 @@ namespace Wetware.Fuzz.Membership;
 /// <summary>Computes the size of a frame on the wire, including its seal, by encoding it.</summary>
 internal sealed class FrameSize : IDisposable
 {
-    /// <summary>Kind, keys, short name, and a number of some hours.</summary>
+    /// <summary>
+    /// The bytes of a frame's header: its kind, keys, short name, and its number at the size that it has after some hours.
+    /// </summary>
     private const int HeaderBytes = 14;
 
     /// <summary>The session key in a frame that introduces its sender, at most: once two members know each other it is left out.</summary>

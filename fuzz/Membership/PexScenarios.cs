@@ -104,7 +104,8 @@ internal sealed class PexScenarios(ulong seed, int nodes, List<string> failures,
             )
         );
         Check("the remaining nodes are split when half of all die", components == 1 && sim.Components() == 1);
-        // Few others besides the protected ones. In a view that is not full, their share is larger.
+        // On average, a view may keep at most one dead peer besides its protected records. Compare the count and not the share, which is
+        // larger in a view that is not full.
         Check("the dead stay in views", late * sim.Links().Count() / sim.Running.Count() <= Options.Protect + 1);
     }
 

@@ -87,7 +87,7 @@ internal sealed class Cluster : IDisposable
     /// Waits until all nodes have the same leader, every machine is a healthy member, every voter is one of them, and the number of voters
     /// is right.
     /// </summary>
-    /// <param name="cancellationToken">Breaks off.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <param name="voters">The smallest right number of voters; 0 for the usual one: three, or all of less than three machines.</param>
     public Task<GroupStatus[]> SettledAsync(CancellationToken cancellationToken, int voters = 0) =>
         UntilAsync(

@@ -74,7 +74,7 @@ internal sealed class Ledger
         lock (_gate)
         {
             SetOffset(number, offset);
-            // The message may have waited at a consumer whose lease has ended. Then it was leased earlier.
+            // A slow consumer may report an old lease after another consumer's ack. So only a later attempt than the acked one is an error.
             Require(
                 _messages[number] is not { Ack: Fate.Happened } message || attempts <= message.AckedAttempts,
                 $"message {number} is handed out again after its ack, as try {attempts}"

@@ -20,7 +20,7 @@ internal sealed class Load(Cluster cluster, Prng random)
     /// <summary>Starts machines and clients, runs the operations, and prints what the clients experienced.</summary>
     /// <param name="machines">The number of machines at the start.</param>
     /// <param name="operate">The operations. Returns their number.</param>
-    /// <param name="stop">Breaks off.</param>
+    /// <param name="stop">Cancels the run.</param>
     /// <exception cref="ProcessFailure">A client lost a message, received one twice or waited too long, or an operation failed.</exception>
     public async Task RunAsync(int machines, Func<Gaps, CancellationToken, Task<int>> operate, CancellationToken stop)
     {

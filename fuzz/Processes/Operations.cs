@@ -38,7 +38,7 @@ internal sealed class Operations
     /// <param name="cluster">The cluster. All its machines must run.</param>
     /// <param name="gaps">Knows how the clients fare.</param>
     /// <param name="seed">The seed for all random choices.</param>
-    /// <param name="end">Breaks off.</param>
+    /// <param name="end">Cancels the run.</param>
     public Operations(Cluster cluster, Gaps gaps, ulong seed, CancellationToken end)
     {
         (_cluster, _gaps, _random, _end) = (cluster, gaps, new Prng(seed), end);
@@ -165,7 +165,7 @@ internal sealed class Operations
         _cluster.Start(machine);
     }
 
-    /// <summary>Copies the disk of a machine, or restores the copies of as many as a majority can do without.</summary>
+    /// <summary>Copies the disk of a machine, or restores the older copies on a minority of the machines.</summary>
     private async Task PutBackAsync()
     {
         var copied = _cluster.Machines.FindAll(static machine => machine.HasCopy);
@@ -182,7 +182,7 @@ internal sealed class Operations
 
         Say($"put older copies of their disks back in {Names(copied)}", "an old copy put back");
         copied.ForEach(static machine => machine.Kill());
-        // The other machines have everything that these acknowledged, as soon as they have acknowledged something without them.
+        // Wait until the other machines have committed a write alone. Then they have everything that the killed machines acknowledged.
         await _gaps.ProgressAsync(s_progress, _end).ConfigureAwait(false);
         copied.ForEach(static machine => machine.PutCopyBack());
         if (_random.Chance(0.5))

@@ -137,7 +137,7 @@ internal sealed class RealHost : IDisposable
         End();
     }
 
-    /// <summary>SIGTERM: the node stops in order.</summary>
+    /// <summary>SIGTERM: the node stops gracefully.</summary>
     public async Task TerminateAsync(CancellationToken cancellationToken)
     {
         Signal("TERM");

@@ -6,7 +6,7 @@ using Wetware.Queue;
 
 namespace Wetware.Fuzz.Queue;
 
-/// <summary>A run that depends only on the seed. With an even one, it soon raises the cluster level.</summary>
+/// <summary>A run that depends only on the seed. With an even seed, it soon raises the cluster level.</summary>
 internal sealed class QueueRun(ulong seed, bool isCanary)
 {
     private const int Queues = 4;

@@ -1,9 +1,11 @@
 namespace Wetware.Fuzz.Raft;
 
-/// <summary>Kinds of worlds. All except the first one are designed for events that would be rare in a random world.</summary>
+/// <summary>
+/// Kinds of simulated environments. All except the first are designed to cause events that would be rare with random settings.
+/// </summary>
 internal enum World
 {
-    /// <summary>Everything is drawn.</summary>
+    /// <summary>All settings are chosen at random.</summary>
     Any,
 
     /// <summary>Leaders remove themselves together with another voter, while their last messages are still in flight.</summary>
@@ -53,7 +55,9 @@ internal enum World
     /// <summary>Terms change quickly, and many messages arrive several terms late.</summary>
     Stragglers,
 
-    /// <summary>Everything is drawn, but only a random subset of the faults happens, and often (swarm testing, Groce et al. 2012).</summary>
+    /// <summary>
+    /// All settings are random, but only a random subset of the faults happens, and often (swarm testing, Groce et al. 2012).
+    /// </summary>
     Swarm,
 
     /// <summary>Successive seeds go through all other kinds. Each also tries a log alone, and some have early elections.</summary>

@@ -117,7 +117,7 @@ internal static class Worlds
             Duplication = 0.5,
             SplitsBatches = true,
             MessageBytesMax = random.Chance(0.5) ? random.Below(300) : 1 << 20,
-            // In other worlds, a witness is the last member to which a leader sends.
+            // Make the witness the first member. In other worlds, it is the last member to which a leader sends.
             Witness = random.Chance(0.5) ? new(1) : NodeId.None,
             PreVote = drawn.PreVote,
             CheckQuorum = drawn.CheckQuorum,

@@ -44,7 +44,7 @@ internal sealed class Copy : IDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            // A copy does not live long enough to gain from it.
+            // A copy does not live long enough to benefit from profile-guided optimization.
             Environment = { ["DOTNET_TieredPGO"] = "0" },
         };
         WwCommand.RemoveOptions(start);

@@ -6,7 +6,10 @@ namespace Wetware.Fuzz.Wasm;
 /// <summary>The result of a call, in the notation of all engines: the bits of the value, "nan", or "trap" with its kind.</summary>
 internal static class Outcome
 {
-    /// <summary>Adds the fuel of a call that returns. At a trap, the managed engine has paid ahead, and Wasmtime is behind.</summary>
+    /// <summary>
+    /// Returns the outcome of a call, with the fuel used unless it traps. At a trap, the counts differ: the managed engine charges fuel in
+    /// advance, and Wasmtime afterwards.
+    /// </summary>
     public static string Of(IInstance instance, string function, Value[] arguments)
     {
         try
@@ -28,7 +31,7 @@ internal static class Outcome
         }
         catch (TrapException trap)
         {
-            // Wasmtime has one kind for both.
+            // Wasmtime does not distinguish an undefined element from a table access out of bounds.
             return $"trap:{(trap.Kind == TrapKind.UndefinedElement ? TrapKind.TableOutOfBounds : trap.Kind)}";
         }
     }

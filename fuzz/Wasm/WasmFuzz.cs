@@ -87,7 +87,7 @@ internal static class WasmFuzz
         return failures;
     }
 
-    /// <summary>Counting changes the code, so this is a run of its own. Node.js has no fuel.</summary>
+    /// <summary>Fuel metering changes the compiled code, so it is compared in a separate run. Node.js has no fuel.</summary>
     private static int CompareFuel(ulong seed, byte[] bytes, Value[][] arguments)
     {
         return Compare(seed, Counted(new ManagedEngine()), "wasmtime", Counted(new WasmtimeEngine()));

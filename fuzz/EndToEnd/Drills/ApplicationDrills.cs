@@ -5,7 +5,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>What an application declares does not work, and its copy says so.</summary>
+/// <summary>Drills in which something that an application declares does not work, and the affected instance must report it.</summary>
 internal static class ApplicationDrills
 {
     private const string Jobs = "jobs";
@@ -61,7 +61,7 @@ internal static class ApplicationDrills
         await drill.Session.Queues.OpenAsync(Jobs);
         await drill.SettleAsync(seconds: 60);
 
-        // A cluster with a schedule does not come to rest.
+        // Remove the schedule, because the final check expects the cluster to become idle.
         await drill.Session.Recurring.RemoveAsync("tick");
     }
 
@@ -71,7 +71,9 @@ internal static class ApplicationDrills
         return drill.Nodes[0].RestartAsync();
     }
 
-    /// <summary>The node is healthy with its application, and comes to rest without it.</summary>
+    /// <summary>
+    /// Checks that the node is healthy with its application. Then removes the application, so that the cluster can become idle.
+    /// </summary>
     private static async Task EndAsync(Drill drill)
     {
         await drill.SettleAsync(seconds: 90);

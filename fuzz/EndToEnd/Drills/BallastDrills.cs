@@ -8,7 +8,7 @@ namespace Wetware.Fuzz.EndToEnd.Drills;
 /// <summary>A state whose snapshot is larger than a segment of the log, on a disk that another program fills.</summary>
 internal static class BallastDrills
 {
-    /// <summary>With their values, they take about 75 MB.</summary>
+    /// <summary>The number of batches of keys to store. With their values, they take about 75 MB.</summary>
     private const int StoredBatches = 50;
 
     /// <summary>Deletions of absent keys free nothing, and fill more than the two segments that the log has.</summary>
@@ -25,7 +25,7 @@ internal static class BallastDrills
             await CommitAsync(node, batch, static key => QueueOperation.Put(key, new byte[500]));
         }
 
-        // A snapshot that is being written has borrowed the ballast.
+        // The ballast is disk space that is reserved for the next snapshot. A snapshot in progress uses it, so finish one before measuring.
         await node.SnapshotAsync();
         await Expect.UntilAsync(30, async () => await BallastBytesAsync(node) > StoredBatches * 1_500_000);
         node.Host.FreeDiskBytes = 0;
@@ -48,7 +48,7 @@ internal static class BallastDrills
             }
         }
 
-        // The state has shrunk, so its room returns.
+        // The state has shrunk, so the node releases the reserved disk space.
         await Expect.UntilAsync(60, async () => await BallastBytesAsync(node) == 0);
         Expect.Equal(1_000, await drill.Session.Keys.ListAsync("large/").CountAsync());
         node.Host.FreeDiskBytes = long.MaxValue;

@@ -2,12 +2,14 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>Copies with the same options found exactly one cluster.</summary>
+/// <summary>Nodes that start with identical options must create exactly one cluster.</summary>
 internal static class BootstrapDrills
 {
     private const string Founded = "founded a new cluster";
 
-    /// <summary>They start in any order, among partitions, crashes and pauses. Before there is a cluster, disks are wiped too.</summary>
+    /// <summary>
+    /// The nodes start in any order, among partitions, crashes and pauses. Before there is a cluster, disks are wiped too.
+    /// </summary>
     public static async Task SameSettingsAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -43,7 +45,7 @@ internal static class BootstrapDrills
         Expect.That(Foundings(nodes) <= 1);
     }
 
-    /// <summary>Empty copies join the cluster that they reach, and wait for one that they do not.</summary>
+    /// <summary>Nodes without data join an existing cluster if they can reach it, and otherwise wait for it.</summary>
     public static async Task EmptyCopiesAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -60,7 +62,7 @@ internal static class BootstrapDrills
         drill.Cluster.Heal();
         await drill.SettleAsync(seconds: 60);
 
-        // As in a surge: the new copies would be enough, but the list has one member.
+        // As in a surge deployment: the three new nodes are enough to found a cluster, but their join list also names an existing member.
         var added = Prepare(drill, 3, expected: 3, drill.Pick(nodes).Address);
         added.ForEach(static node => node.Host.Start());
         await drill.SettleAsync(seconds: 60);
@@ -83,7 +85,9 @@ internal static class BootstrapDrills
         return nodes;
     }
 
-    /// <summary>A restart forgets a vote. That is safe if every node must vote, because the founder then is one of them.</summary>
+    /// <summary>
+    /// Applies a random fault. A restarted node forgets its vote for a founder, which is safe only if founding needs every node's vote.
+    /// </summary>
     private static void Disturb(Drill drill, DrillNode node, bool mayRestart)
     {
         if (!node.Host.IsRunning)

@@ -78,7 +78,8 @@ internal static class BuildDrills
         var node = await DeployFlawAsync(drill, flaw);
         await node.RestartAsync(node.Options with { Machines = drill.Options.Machines });
 
-        // A snapshot between the wrong result and the next checkpoint keeps the wrong state, and no replay heals that.
+        // If a snapshot was taken between the wrong result and the next checkpoint, it contains the wrong state. Replaying the log with the
+        // good build cannot repair that, so the node needs an empty disk.
         await Task.Delay(10_000);
         if (flaw == ConditionKind.MachineDiverged && (await node.GetConditionsAsync()).FirstOrDefault(one => one.Kind == flaw) is { } left)
         {

@@ -11,7 +11,9 @@ internal static class CertificateDrills
 {
     private static readonly TimeSpan s_year = TimeSpan.FromDays(365);
 
-    /// <summary>Each node warns from 30 days on, also of a client that has used only another node, and has left.</summary>
+    /// <summary>
+    /// Every node warns 30 days before a certificate expires, even for a client that used only another node and has disconnected.
+    /// </summary>
     public static async Task ExpiringCertificatesAsync(Drill drill)
     {
         using var authority = PeerKey.Create();
@@ -194,7 +196,7 @@ internal static class CertificateDrills
             Expect.Equal(0, drill.Nodes.Sum(node => node.CountLogged($"node {steady.Id} is declared dead")));
         }
 
-        // The files are those of the first day again, as where they come from a read-only volume.
+        // Restore the original certificate files, as happens when they come from a read-only volume.
         await Task.Delay(1_000);
         foreach (var node in drill.Nodes)
         {

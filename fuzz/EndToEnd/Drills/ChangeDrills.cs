@@ -99,7 +99,7 @@ internal static class ChangeDrills
         Expect.Same(["group 1", "group 2"], CriticalOf(await drill.Session.DryRun.RevokeAsync(live)));
         await Expect.FailsAsync(FailureReason.Conflict, members.RevokeAsync(live));
 
-        // No certificate is of the new key yet.
+        // The new authority key has signed no certificate yet, so revoking the old key must be refused.
         await members.RevokeAsync(MembershipCertificate.Succeed(authority, ns, next));
         var early = MembershipCertificate.Revoke(next, ns, authority.Peer);
         Expect.Equal(4, SubjectsOf(await drill.Session.DryRun.RevokeAsync(early), EffectKind.Dependent).Count());

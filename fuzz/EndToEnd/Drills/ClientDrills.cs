@@ -39,7 +39,7 @@ internal static class ClientDrills
         await Expect.UntilAsync(6, () => client.Closed.IsCompleted);
         await Expect.WithinAsync(1, client.DisposeAsync().AsTask());
 
-        // Each dial gets more time than the one before.
+        // Each connection attempt has a longer timeout than the previous one.
         drill.Cluster.Latency = TimeSpan.FromSeconds(0.3);
         drill.Cluster.Heal();
         await drill.Traffic.SendAsync(drill.Session);
@@ -47,7 +47,9 @@ internal static class ClientDrills
         await unused.Session.Keys.PutAsync("key", "4"u8);
     }
 
-    /// <summary>A node that is cut off refuses a query before its client has left it.</summary>
+    /// <summary>
+    /// An isolated node refuses a query before its client has failed over. The client must retry the query at another node.
+    /// </summary>
     public static async Task RefusedQueryAsync(Drill drill)
     {
         drill.Options = drill.Options with { ProposalTimeout = TimeSpan.FromSeconds(0.5) };
@@ -186,7 +188,7 @@ internal static class ClientDrills
         await drill.ReconnectAsync(node);
         var closed = drill.Client.Closed;
 
-        // Neither a short silence nor an election is a reason to change.
+        // Neither a short silence nor an election makes the client switch nodes.
         node.Host.Pause();
         await Task.Delay(3_000);
         node.Host.Resume();

@@ -3,7 +3,7 @@ using Wetware.Protocol;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>A backup of several groups is one moment of the cluster.</summary>
+/// <summary>A backup of several groups must be a consistent cut: the state of the whole cluster at one moment.</summary>
 internal static class CutDrills
 {
     private const double PauseSecondsMax = 0.25;
@@ -16,7 +16,7 @@ internal static class CutDrills
             return backup;
         });
 
-    /// <summary>The pause is too short for the round trips, so its first attempts fail.</summary>
+    /// <summary>The backup's pause of writes is too short for the network's round trips, so the first attempts to cut fail.</summary>
     public static Task DistantCutAsync(Drill drill) => RestoreAsync(drill, 3, async _ =>
         {
             var latency = drill.Cluster.Latency;
@@ -65,7 +65,7 @@ internal static class CutDrills
         await Task.WhenAll(Enumerable.Range(0, Orders).Select(order => orders.PublishAsync(BitConverter.GetBytes((long)order)).AsTask()));
         var billing = BillAsync();
 
-        // A node that leads all groups needs no other release for a cut.
+        // Back up at a follower. A node that leads all groups could take a consistent cut alone, even with the earlier release.
         var backup = await drill.PickFollower().BackUpAsync();
         await billing;
         await drill.ReconnectAsync(drill.PickFollower());

@@ -15,7 +15,10 @@ namespace Wetware.Fuzz.EndToEnd.Drills;
 /// <summary>A cluster on which an operator follows the manual, and whose state afterwards is known exactly.</summary>
 internal sealed class Drill(SimulatedCluster cluster)
 {
-    /// <summary>The seconds that a call may take while the cluster changes as planned, and after the loss of a node.</summary>
+    /// <summary>
+    /// The maximum seconds that a call may take during a planned change of the cluster. <c>Failover</c> is the limit after the loss of a
+    /// node.
+    /// </summary>
     public const double Planned = 3;
     public const double Failover = 8;
 
@@ -29,7 +32,7 @@ internal sealed class Drill(SimulatedCluster cluster)
 
     public ref Prng Random => ref _random;
 
-    /// <summary>For the next nodes.</summary>
+    /// <summary>The options for nodes that are added from here on.</summary>
     public WetwareOptions Options { get; set; } =
         WetwareOptions.Default with
         {
@@ -43,7 +46,7 @@ internal sealed class Drill(SimulatedCluster cluster)
     /// <summary>The key that signs the next certificates; null in an open cluster.</summary>
     public PeerKey? Authority { get; set; }
 
-    /// <summary>How long these are valid.</summary>
+    /// <summary>How long newly issued certificates are valid.</summary>
     public TimeSpan Validity { get; set; } = TimeSpan.FromDays(365);
 
     /// <summary>The nodes that are to be the members when the cluster has settled.</summary>
@@ -63,13 +66,16 @@ internal sealed class Drill(SimulatedCluster cluster)
 
     public DrillNode Learner => Nodes.Find(static node => !node.Votes) ?? throw new Violation("all nodes vote");
 
-    /// <summary>The connections that clients have opened, or tried to.</summary>
+    /// <summary>The number of connection attempts that clients have made.</summary>
     public int Dials => cluster.Self.Computer.LastPort;
 
-    /// <summary>Whether a disk or a majority is lost, or a node is refused. Otherwise, a warning about that is a false alarm.</summary>
+    /// <summary>
+    /// Whether the drill deliberately loses a disk or a majority, or has a node refused. If false, a warning about any of these is a false
+    /// alarm.
+    /// </summary>
     public bool HasTrouble { get; set; }
 
-    /// <summary>The voters of each placement group.</summary>
+    /// <summary>The number of voters in each placement group.</summary>
     public int Replicas { get; set; } = 3;
 
     /// <summary>The conditions that the drill has read elsewhere than from a running node.</summary>
@@ -196,7 +202,7 @@ internal sealed class Drill(SimulatedCluster cluster)
         }
     }
 
-    /// <summary>Takes a step while a client uses all groups, and no call may take longer than some seconds.</summary>
+    /// <summary>Runs a step while a client uses all groups. Fails if any call takes longer than <c>seconds</c>.</summary>
     public async Task ServeAsync(double seconds, Func<Task> step)
     {
         var running = step();

@@ -25,7 +25,7 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 
     public SimulatedHost Host { get; }
 
-    /// <summary>For its next start.</summary>
+    /// <summary>The options for the node's next start.</summary>
     public WetwareOptions Options { get; set; }
 
     /// <summary>Runs once on its host, before its next start.</summary>
@@ -106,7 +106,9 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
         Host.Start();
     }
 
-    /// <summary>Copies its data folder during a restart. Returns what puts the copy back, as a <see cref="BeforeStart"/>.</summary>
+    /// <summary>
+    /// Copies its data folder during a restart. Returns an action that restores the copy, for use as <see cref="BeforeStart"/>.
+    /// </summary>
     public async Task<Action> CopyFolderAsync()
     {
         (string Path, byte[] Bytes, DateTime Written)[] files = [];

@@ -7,7 +7,7 @@ internal static class FinalCheck
 {
     private const int IdleSeconds = 3;
 
-    /// <summary>About twice what heartbeats and gossip take.</summary>
+    /// <summary>The maximum simulator steps per idle node and second: about twice what heartbeats and gossip need.</summary>
     private const int IdleStepsPerNodeSecond = 300;
 
     private static readonly string[] s_alarms =

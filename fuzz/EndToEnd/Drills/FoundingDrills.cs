@@ -31,7 +31,7 @@ internal static class FoundingDrills
         await drill.SettleAsync();
         Expect.That(drill.Nodes[^1].Refusal is null);
 
-        // A member needs no address that works, because the others look for it.
+        // The node needs no working join address, because the other members contact it.
         first.LoseDisk();
         await first.RestartAsync(first.Options with { Join = [drill.Pick(closed, first.Address)] });
         await drill.SettleAsync();
@@ -124,7 +124,7 @@ internal static class FoundingDrills
                 Expect.That(drill.Nodes.TrueForAll(static node => node.CountLogged("two clusters have") == (node.Leads ? 1 : 0)));
                 Expect.That(await founder.Host.RunAsync(static node => node.Session.Keys.GetAsync("own")) is not null);
 
-                // Told to join, it takes no traffic. The others still do.
+                // Once it is configured to join the other cluster, the founder takes no traffic. The other nodes still do.
                 var options = founder.Options;
                 await founder.RestartAsync(options with { Join = [drill.Nodes[1].Address] });
                 await Expect.UntilAsync(10, async () =>
@@ -162,13 +162,13 @@ internal static class FoundingDrills
         await drill.SettleAsync();
         await drill.Traffic.SendAsync(drill.Session);
 
-        // Without a peer to ask, only its age shows that the folder may be a copy.
+        // If the node has no peer to ask, only the time since the folder's last use suggests that it may be an old copy.
         await Task.Delay(asks ? 1_000 : 16_000);
         node.LoseDisk();
         await drill.Traffic.SendAsync(drill.Session);
         node.BeforeStart = putBack;
 
-        // No leader reaches it at first.
+        // Isolate the node, so that at first no leader can tell it that its folder is old.
         drill.Isolate(node);
         await node.RestartAsync(node.Options with { Join = asks ? [drill.Nodes[1].Address] : [] });
         await Task.Delay(1_000);

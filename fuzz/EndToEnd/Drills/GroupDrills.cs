@@ -171,7 +171,9 @@ internal static class GroupDrills
         }
     }
 
-    /// <summary>A backup holds the deliveries between groups. That lasts as long as it needs, and ends if its node is lost.</summary>
+    /// <summary>
+    /// A backup suspends message delivery between groups. Delivery resumes when the backup ends, or when its node is lost.
+    /// </summary>
     public static async Task LostBackupAsync(Drill drill)
     {
         await drill.StartAsync(3, groups: 2);

@@ -28,7 +28,7 @@ internal static class HoleDrills
             await drill.Session.Keys.In(values.Group).PutAsync("filler", new byte[1].AsMemory());
         }
 
-        // The puts have needed only the other two.
+        // The other two members were enough to commit the puts, so the third may still lag.
         await third.SnapshotAsync();
         await drill.SettleAsync();
         third.Host.Kill();

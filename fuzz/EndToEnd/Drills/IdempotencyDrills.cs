@@ -14,7 +14,7 @@ internal static class IdempotencyDrills
     private const string Name = "managed";
     private const string Path = $"queues/{Name}";
 
-    /// <summary>A key changes neither the response nor the commands in the logs.</summary>
+    /// <summary>An idempotency key changes neither the response nor the commands in the logs.</summary>
     public static async Task KeyedCommitsAsync(Drill drill)
     {
         // These nodes compact no entries.
@@ -27,7 +27,7 @@ internal static class IdempotencyDrills
         using var api = new DrillApi();
         var node = drill.Pick(drill.Nodes);
 
-        // The first life opens the command sessions.
+        // The first pass opens the command sessions, which adds commands, so it is not compared.
         await MeasureAsync(hasKeys: false);
         foreach (var (plain, keyed) in (await MeasureAsync(hasKeys: false)).Zip(await MeasureAsync(hasKeys: true)))
         {
@@ -54,7 +54,10 @@ internal static class IdempotencyDrills
         }
     }
 
-    /// <summary>Copies race, nodes die in the middle, the queue moves, and another one takes its name. Each repeat gets the first response.</summary>
+    /// <summary>
+    /// Duplicate requests race, nodes die during a request, the queue moves, and another queue takes its name. Each repeated request must
+    /// get the original response.
+    /// </summary>
     public static async Task KeyedRepeatsAsync(Drill drill)
     {
         var shape = await StartAsync(drill);

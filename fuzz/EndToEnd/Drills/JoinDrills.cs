@@ -31,7 +31,9 @@ internal static class JoinDrills
         await drill.StartAsync(2);
     }
 
-    /// <summary>Of a voter, an empty node and a closed port, in any order, only the voter knows the reason.</summary>
+    /// <summary>
+    /// The join list has a voter, an empty node and a closed port. In any order, the node must report the voter's reason: no quorum.
+    /// </summary>
     public static async Task NoQuorumAsync(Drill drill)
     {
         await drill.StartAsync(2);
@@ -83,7 +85,9 @@ internal static class JoinDrills
         own.Host.Kill();
     }
 
-    /// <summary>The cluster finds a former voter that knows no member, also after its own restart from snapshots.</summary>
+    /// <summary>
+    /// The cluster contacts a wiped former voter that knows no member, even after all members have restarted from snapshots.
+    /// </summary>
     public static async Task FormerVoterAsync(Drill drill)
     {
         await drill.StartAsync(4);

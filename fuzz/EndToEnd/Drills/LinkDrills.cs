@@ -20,7 +20,7 @@ internal static class LinkDrills
         ConditionKind.MemberStopped,
     ];
 
-    /// <summary>Also: the error of a write does not name the wrong clock, which has no bearing on it.</summary>
+    /// <summary>Also checks that the error of a write does not mention a wrong clock, which is not its cause.</summary>
     public static async Task StoppedVotersAsync(Drill drill)
     {
         await StartAsync(drill);
@@ -79,7 +79,10 @@ internal static class LinkDrills
         await drill.SettleAsync(seconds: 90);
     }
 
-    /// <summary>With the lower limit, no TLS handshake passes. With the higher one, elections do, and the next large write stalls.</summary>
+    /// <summary>
+    /// A link drops packets above a size limit. A low limit blocks the TLS handshake. With a higher limit, elections succeed, but the next
+    /// large write stalls.
+    /// </summary>
     public static async Task LargePacketLossAsync(Drill drill)
     {
         await StartAsync(drill);
@@ -140,7 +143,7 @@ internal static class LinkDrills
         }
     }
 
-    /// <summary>It is removed while it runs or while it is down, and its former cluster may have no leader either.</summary>
+    /// <summary>A member is removed while it runs or while it is down, and its former cluster may have no leader either.</summary>
     public static async Task RemovedMemberAsync(Drill drill)
     {
         drill.HasTrouble = true;

@@ -146,7 +146,7 @@ internal static class MemberDrills
             await drill.SettleAsync();
             return;
         }
-        // Learners are reserved for the replacement.
+        // While a voter is down, new learners are not promoted. They are kept to replace that voter.
         await drill.AddAsync();
         await drill.AddAsync();
         await Task.Delay(1_000);
@@ -174,7 +174,7 @@ internal static class MemberDrills
         await drill.SettleAsync();
         if (drill.Coin())
         {
-            // The members must find it.
+            // The node has no data and no join address, so the members must contact it.
             dead.Host.Wipe();
             dead.Options = dead.Options with { Join = [] };
         }

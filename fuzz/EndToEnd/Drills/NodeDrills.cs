@@ -107,7 +107,7 @@ internal static class NodeDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>A node reports a kind that its client does not know. Its own release reads that kind.</summary>
+    /// <summary>A node reports a condition kind that its client does not know, as a node of a later release would.</summary>
     public static async Task LaterReleaseAsync(Drill drill)
     {
         var later = new HealthCondition((ConditionKind)60_000, default, "something new") { Severity = ConditionSeverity.Info };

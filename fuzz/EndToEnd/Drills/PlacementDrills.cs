@@ -20,7 +20,7 @@ internal static class PlacementDrills
         await drill.Session.Groups.GrowAsync(4, 3, Drill.Timeout);
         await drill.SettleAsync();
 
-        // The shortage is over, also for a log that grows into the need for its next segment.
+        // The disk has space again, so no new alarm may appear, even when the log needs its next segment.
         var alarms = drill.Nodes.Sum(static node => node.CountLogged("the disk is full"));
         for (var put = 0; put < 20; put++)
         {
@@ -29,7 +29,7 @@ internal static class PlacementDrills
 
         Expect.Equal(alarms, drill.Nodes.Sum(static node => node.CountLogged("the disk is full")));
 
-        // It has room for a repair, but too little for balancing.
+        // This node has enough disk space to take a replica for a repair, but too little to get one for balancing.
         var small = drill.Launch();
         small.Host.FreeDiskBytes = 220 << 20;
         drill.Nodes.Add(small);
@@ -52,7 +52,7 @@ internal static class PlacementDrills
         var down = drill.PickFollower();
         down.Host.Kill();
 
-        // No stop is safe while a group that it led elects another leader.
+        // Wait until the killed node's groups have new leaders. Until then, no other node can stop safely.
         await Expect.UntilAsync(Drill.Planned, async () => (await drill.Session.Members.CanStopAsync(drill.PickVoter().Id)).CanStop);
         await drill.ServeAsync(Drill.Failover, () =>
             drill.Session.Groups.MoveAsync(new(2), [.. ids.Except([down.Id]).Shuffle().Take(3)], Drill.Timeout)
@@ -86,7 +86,7 @@ internal static class PlacementDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>A leader that stops chooses a voter that can lead at once, and no learner that is down gets its vote.</summary>
+    /// <summary>A stopping leader hands over to a voter that can lead at once. Its vote does not go to a learner that is down.</summary>
     public static async Task SuccessorAsync(Drill drill)
     {
         await drill.StartAsync(6);
@@ -121,7 +121,9 @@ internal static class PlacementDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>A group that sleeps refills a disk from before its founding.</summary>
+    /// <summary>
+    /// A node returns with a copy of its disk from before a group was founded. The group must restore that replica, even while it is idle.
+    /// </summary>
     public static async Task LostReplicaAsync(Drill drill)
     {
         drill.HasTrouble = true;

@@ -45,7 +45,7 @@ internal static class ProgramDrills
         Expect.Equal(ProgramState.Running, (await drill.Session.Programs.GetAsync(Name)).Instances[0].State);
         await drill.SettleAsync();
 
-        // A cluster with programs does not come to rest.
+        // Remove the programs, because the final check expects the cluster to become idle.
         foreach (var program in await drill.Session.Programs.ListAsync())
         {
             await drill.Session.Programs.RemoveAsync(program.Spec.Name);
@@ -57,7 +57,8 @@ internal static class ProgramDrills
         using var module = new MemoryStream();
         await typeof(ProgramDrills).Assembly.GetManifestResourceStream("service.wasm")!.CopyToAsync(module);
 
-        // The simulated disk has no symbolic links, so the one that the program tries goes outside its folder, and fails at once.
+        // The simulated disk has no symbolic links. So patch the path of the link that the program creates to be outside its folder, where
+        // the call fails at once.
         var bytes = module.ToArray();
         "/none/l"u8.CopyTo(bytes.AsSpan(bytes.AsSpan().IndexOf("/data/l"u8)));
         return bytes;

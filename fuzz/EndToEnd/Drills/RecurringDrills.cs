@@ -144,7 +144,7 @@ internal static class RecurringDrills
     private static IEnumerable<DateTimeOffset> Seconds(DateTimeOffset first, DateTimeOffset last) =>
         Enumerable.Range(0, (int)(last - first).TotalSeconds + 1).Select(i => first.AddSeconds(i));
 
-    /// <summary>The occurrences in a queue. Only those of several partitions are sorted.</summary>
+    /// <summary>Reads the occurrence times of a queue's messages: in queue order, or sorted if the queue has several partitions.</summary>
     private static async Task<List<DateTimeOffset>> ReadAsync(Drill drill, string name)
     {
         var partitions = (await drill.Session.Queues.FindPartitionedAsync(name)).Partitions;

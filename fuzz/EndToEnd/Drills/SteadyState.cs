@@ -99,7 +99,7 @@ internal sealed class SteadyState(Drill drill, int voters)
         }
     }
 
-    /// <summary>No replica and no leader could move to a node that has two less.</summary>
+    /// <summary>Checks the balance: no replica or leadership could move to a node that has at least two fewer.</summary>
     private void CheckBalance(List<GroupInfo> groups)
     {
         foreach (var group in groups.Where(static one => !one.IsPinned))

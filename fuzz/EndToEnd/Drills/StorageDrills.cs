@@ -8,7 +8,7 @@ namespace Wetware.Fuzz.EndToEnd.Drills;
 /// <summary>The conditions of a node's disk, and of data that differs from that of its cluster.</summary>
 internal static class StorageDrills
 {
-    /// <summary>No client writes, so the log has not grown.</summary>
+    /// <summary>A node notices a completely full disk even if no client writes, and so its log does not grow.</summary>
     public static async Task DiskWithoutByteAsync(Drill drill)
     {
         drill.HasTrouble = true;

@@ -67,7 +67,7 @@ internal static class TrialList
     /// <summary>For runs of only a trial, so that a busy loop ends soon.</summary>
     public static ClusterSimulatorOptions Options { get; } = new() { StepsMax = 10_000 };
 
-    /// <summary>Runs a trial on a host of its own, whose end takes all its work with it.</summary>
+    /// <summary>Runs a trial on its own simulated host. Stopping that host ends all background work of the trial.</summary>
     public static async Task RunAsync(SimulatedCluster cluster, string name)
     {
         cluster.Log($"trial: {name}");

@@ -5,7 +5,7 @@ namespace Wetware.Fuzz.Mutants.Generated;
 /// <summary>A process that runs a mutant, which may loop or allocate for ever.</summary>
 internal sealed class Child : IDisposable
 {
-    /// <summary>Its memory, in hexadecimal bytes (2 GiB).</summary>
+    /// <summary>The heap limit of the process, in bytes as a hexadecimal number (2 GiB).</summary>
     private const string HeapMax = "80000000";
 
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromMilliseconds(200);

@@ -99,7 +99,7 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
             return true;
         }
 
-        // One that no run has reached yet is the likeliest cause.
+        // A mutant that no passing run has reached yet is the likeliest cause, so try those first.
         int[] fresh = [.. suspects.Except(Reached)];
         var first = fresh.Length > 0 && fresh.Length < suspects.Length ? fresh : suspects[..(suspects.Length / 2)];
         await SearchAsync(seed, [.. suspects.Except(first)], await SearchAsync(seed, first) ? null : failure);

@@ -14,10 +14,12 @@ internal static class ControlMutants
 {
     private const double ScoreMin = 0.8;
 
-    /// <summary>The seeds of each trial for a sample.</summary>
+    /// <summary>The number of seeds per trial when a sample of the mutants is run.</summary>
     private const int TrialSeeds = 8;
 
-    /// <summary>The same for the whole population, and the runs after which one of its mutants counts as a gap.</summary>
+    /// <summary>
+    /// The number of seeds per trial when all mutants are run. A mutant that survives <c>GapRunsMax</c> runs counts as a test gap.
+    /// </summary>
     private const int GapSeeds = 3;
     private const int GapRunsMax = 4;
 
@@ -58,7 +60,7 @@ internal static class ControlMutants
         return command;
     }
 
-    /// <summary>Compiles a sample, or without a count the population.</summary>
+    /// <summary>Compiles a sample of <c>count</c> mutants, or all mutants if it is null.</summary>
     private static (List<Mutation> Mutants, string[] Images) Build(ulong sample, int? count)
     {
         var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "planted", "control")).FullName;
@@ -127,8 +129,8 @@ internal static class ControlMutants
     }
 
     /// <summary>
-    /// In the worker. The argument has a trial or nothing, a colon, and the numbers of the active mutants. The output has a digit for each
-    /// mutant that says if it was reached.
+    /// Runs in the simulator's worker process. The argument has a trial or nothing, a colon, and the numbers of the active mutants. The
+    /// output has a digit for each mutant that says if it was reached.
     /// </summary>
     private static async Task RunMutatedAsync(SimulatedCluster cluster)
     {

@@ -21,7 +21,7 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
         .. Enumerable.Range(0, Math.Min(Environment.ProcessorCount, ProcessesMax)).Select(_ => new TrialProcess(schemata.Image, steps)),
     ];
 
-    /// <summary>Whether the time has ended before the trials.</summary>
+    /// <summary>Whether the time limit was reached before all trials had run.</summary>
     public bool IsUnfinished { get; private set; }
 
     /// <summary>In the order of the mutants' numbers.</summary>

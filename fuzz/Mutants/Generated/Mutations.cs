@@ -61,7 +61,7 @@ internal static class Mutations
             _ => false,
         };
 
-    /// <summary>The changes of a node by what it is.</summary>
+    /// <summary>The mutations that depend on the kind of a syntax node.</summary>
     private static Mutation[] Replacements(SyntaxNode node) =>
         node switch
         {
@@ -86,7 +86,7 @@ internal static class Mutations
             _ => [],
         };
 
-    /// <summary>The changes of a node by where it stands.</summary>
+    /// <summary>The mutations that depend on the position of a syntax node in its parent.</summary>
     private static Mutation[] Conditions(SyntaxNode node) =>
         node.Parent switch
         {

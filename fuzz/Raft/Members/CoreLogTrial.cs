@@ -35,7 +35,7 @@ internal sealed class CoreLogTrial(ulong seed)
             var (version, last) = (log.Version, _entries[^1]);
             steps[_random.Below((ulong)steps.Length)](log);
 
-            // Readers share entries while the version stays.
+            // Readers may share entries while the log's version is unchanged, so replacing an entry must change the version.
             TrialFailure.Unless(log.Version != version || _entries.Contains(last));
             Compare(log);
         }

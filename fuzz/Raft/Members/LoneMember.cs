@@ -58,7 +58,7 @@ internal sealed class LoneMember
             CheckQuorum = false,
         };
 
-    /// <summary>The end of the stored log. Its order is that of elections.</summary>
+    /// <summary>The term and index of the last stored entry. The tuples compare as Raft compares logs in an election.</summary>
     public (ulong Term, ulong Index) Last =>
         (Storage.Term(Storage.LastIndex, out var term) == LogRead.Ok ? term.Value : 0, Storage.LastIndex.Value);
 

@@ -8,7 +8,7 @@ internal static class MemberFuzz
 {
     private const int Rounds = 10;
 
-    /// <summary>A voter's trial makes one decision, and the others make dozens.</summary>
+    /// <summary>The number of voter trials per round. Each checks only one decision, while the other trials check dozens.</summary>
     private const int VotersPerRound = 10;
 
     /// <summary>Returns the failure, or null.</summary>

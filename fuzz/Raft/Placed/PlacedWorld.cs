@@ -162,7 +162,7 @@ internal sealed class PlacedWorld : IGroupRouter
         return drops ? LogIndex.Zero : new(Math.Min(status.Applied.Value, node.DurableIndex(group).Value));
     }
 
-    /// <summary>A term has one leader, and an index one state.</summary>
+    /// <summary>Checks that each term has at most one leader, and that replicas at the same index have the same state.</summary>
     public void Judge(GroupStatus status)
     {
         var state = (status.Digest, status.Voters.Aggregate(0UL, static (all, voter) => all | (1UL << (int)voter.Value)));

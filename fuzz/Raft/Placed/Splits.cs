@@ -27,7 +27,7 @@ internal sealed class Splits
         {
             await _world.PauseAsync(15_000_000);
             var all = (await _world.InsistAsync(() => _world.AskAsync(QueueQuery.Queues.In(group), default))).Queues;
-            // A queue with messages is known to its client, which does not create it again.
+            // Split only queues that have accepted a message. Their clients know them, and so will not create them again.
             uint[] queues =
             [
                 .. all.Where(static one => one is { Name: "out" or "work", Stats.Accepted: > 0 }).Select(static one => one.Id.Value),
@@ -46,7 +46,7 @@ internal sealed class Splits
                     );
                 }
 
-                // The slower one may still be at work during the next split.
+                // The slower of the two nodes may still be at work during the next split.
                 await await Task.WhenAny(_world.InsistAsync(DriveAsync), _world.InsistAsync(DriveAsync));
                 var isMoved = _world.Directory.Machine.Current.RevisionOf(QueueMove.KeyOf(plan.Before(queues[0]))) > 0;
                 (group, Completed) = isMoved ? (plan.Target, Completed + 1) : (group, Completed);

@@ -98,7 +98,7 @@ internal sealed class StorageTrial : IDisposable
         _replica.Store(() => Work(meanwhile, publishing: 0.5));
     }
 
-    /// <summary>Lets some seconds pass for the segments that only parts need.</summary>
+    /// <summary>Simulates <c>seconds</c> of background compaction of the log segments that only snapshot parts still refer to.</summary>
     public void Compact(int seconds)
     {
         for (var second = 0; second < seconds; second++)
@@ -273,7 +273,7 @@ internal sealed class StorageTrial : IDisposable
         var repair = _replica.Machine.Repair;
         if (repair.IsIndexDamaged)
         {
-            // A start builds the cold index again.
+            // A restart rebuilds the on-disk index.
             Restart();
             return;
         }

@@ -115,7 +115,7 @@ internal sealed class StoredReplica : IDisposable
         Log.Room.Reclaim();
     }
 
-    /// <summary>Writes a file when the machine asks for it, and lets the machine ask in vain at times.</summary>
+    /// <summary>Writes a file only when the machine polls for the result, and sometimes reports that the write has not finished.</summary>
     private sealed class LateFiles(PartStore parts) : IPayloadFiles
     {
         private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes, List<LogExtent> Logged)> _waiting = new();

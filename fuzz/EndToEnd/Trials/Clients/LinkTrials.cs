@@ -25,7 +25,8 @@ internal static class LinkTrials
         await LeaderlessAsync(moves: true, static (net, _) => net[3].AbsentServices = ["preferred"], absent: ["preferred"]);
         await AliasAsync();
 
-        // The first check is after 0.5 s. A leader then has 1 s if it has a successor, and any node 5 s.
+        // The client first checks a silent node after 0.5 s. It then waits 1 s for a leader that has a successor, and 5 s for any other
+        // node.
         await FrozenAsync(1.5, static net => net[2].Leader = 2);
         await FrozenAsync(1.5, static net => net[2].LeadsOthers = true);
         await FrozenAsync(5.5, static _ => { });
@@ -39,7 +40,9 @@ internal static class LinkTrials
         await NewClusterAsync();
     }
 
-    /// <summary>However long the cluster is down, the client returns with it, and dials at a bounded rate meanwhile.</summary>
+    /// <summary>
+    /// However long the cluster is down, the client reconnects when the cluster returns, and dials at a bounded rate meanwhile.
+    /// </summary>
     public static async Task LongOutageAsync(Trial trial)
     {
         var net = new StubNetwork();
@@ -144,7 +147,7 @@ internal static class LinkTrials
         await ExpectAtAsync(moves ? 3 : 2, net, link);
     }
 
-    /// <summary>Another address of the same node is no way out.</summary>
+    /// <summary>Another address of the same node is not a failover target.</summary>
     private static async Task AliasAsync()
     {
         var net = new StubNetwork();
@@ -197,7 +200,10 @@ internal static class LinkTrials
         Expect.Same([], net.Connected);
     }
 
-    /// <summary>The timeout doubles up to that of the dialer. A node without the preferred service is better than none.</summary>
+    /// <summary>
+    /// The timeout of each redial doubles, up to the dialer's timeout. If no node has the preferred service, the client accepts another
+    /// node.
+    /// </summary>
     private static async Task RedialAsync(Trial trial)
     {
         var net = new StubNetwork();

@@ -7,7 +7,7 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Clients;
 
-/// <summary>A command takes effect once, and its failure says truly whether it may have.</summary>
+/// <summary>A command takes effect at most once, and its error says correctly whether it may have taken effect.</summary>
 internal static class SenderTrials
 {
     private const double OutageSeconds = 2;
@@ -25,7 +25,7 @@ internal static class SenderTrials
         Bug,
     }
 
-    /// <summary>The cluster gives some replies, and then repeats the last one.</summary>
+    /// <summary>Checks retries against a stub that gives a scripted list of replies, and then keeps repeating the last reply.</summary>
     public static async Task CommandRetriesAsync(Trial trial)
     {
         foreach (

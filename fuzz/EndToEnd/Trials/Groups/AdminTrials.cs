@@ -72,7 +72,7 @@ internal static class AdminTrials
         Expect.Equal((place.Epoch + 1, 0), ((await cluster.ReadAsync(Placed)).Epoch, restarts));
         cluster[2].Intercept = null;
 
-        // An order is no repetition if its founder is down, or if it gives the data up.
+        // A second order starts a new recovery if the node chosen by the first order is down, or if the second order drops the data.
         await cluster.PlaceAsync(PlaceOn(2, 3).RecoverAt(Id(2), isEmptied: false), leader: 0, 3);
         cluster.Edit(3, Placed, static one => one with { Applied = new(1) });
         cluster.Silence(2);
@@ -104,7 +104,7 @@ internal static class AdminTrials
         }
     }
 
-    /// <summary>No group gets a level before every member has marked its folder.</summary>
+    /// <summary>No group is raised to a new cluster level before every member has recorded that level in its data folder.</summary>
     public static async Task LevelsAsync(Trial trial)
     {
         var cluster = await StubCluster.CreateAsync();

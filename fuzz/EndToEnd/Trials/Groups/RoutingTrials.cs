@@ -53,7 +53,9 @@ internal static class RoutingTrials
         await Expect.FailsAsync(FailureReason.Unavailable, router.SendAsync(command, default));
     }
 
-    /// <summary>A relay stays with a holder until it fails, and leaves a frozen one early unless all seem frozen.</summary>
+    /// <summary>
+    /// A relay keeps sending to one replica until a request fails. It leaves a frozen replica early, unless all replicas seem frozen.
+    /// </summary>
     public static async Task RelaysAsync(Trial trial)
     {
         var cluster = await StubCluster.CreateAsync();
@@ -79,7 +81,7 @@ internal static class RoutingTrials
         await PassAsync(7);
         await SendAsync(2, OutcomeKind.Unknown, 0.75);
 
-        // Other groups avoid it too, and stay where they have found an answer.
+        // Other groups avoid the frozen node too, and keep using the node that has answered.
         cluster.Others.ForEach(static node => node.Delays.Clear());
         place = place with { Revision = 11 };
         await SendAsync(3, OutcomeKind.Committed, 0);
@@ -112,7 +114,7 @@ internal static class RoutingTrials
         var cluster = await StubCluster.CreateAsync();
         var (net, peers) = (cluster.Net, cluster.Peers);
 
-        // A survey waits long for a member only if it has answered the last time, or is new.
+        // A survey gives a member the long timeout only if the member is new or has answered the previous survey.
         await SurveyAsync(delay: 9, seconds: 3, answers: 4);
         await SurveyAsync(delay: 1, seconds: 0.2, answers: 4);
         await PassAsync(1);
@@ -127,7 +129,7 @@ internal static class RoutingTrials
             peers.CallAsync(Id(2), Seconds(9), static (_, limit) => new TaskCompletionSource<int>().Task.WaitAsync(limit), stop)
         );
 
-        // One check at a time, only while requests wait, and none is kept for a node that is no member.
+        // A member gets one liveness check at a time, and only while requests wait for it. No such state is kept for a non-member.
         var (stranger, pulse) = (peers.PulseOf(Id(9)), peers.PulseOf(Id(2)));
         Expect.That(stranger != peers.PulseOf(Id(9)) && pulse == peers.PulseOf(Id(2)));
         net.Calls.Clear();
@@ -155,7 +157,9 @@ internal static class RoutingTrials
         }
     }
 
-    /// <summary>Only what cannot take effect twice is repeated, and only if its sender does not do that.</summary>
+    /// <summary>
+    /// The router retries a request only if it cannot take effect twice, and only if the sender does not retry it itself.
+    /// </summary>
     private static async Task RetriesAsync(StubCluster cluster, MemoryGroup state)
     {
         foreach (var kind in Enum.GetValues<OutcomeKind>())
@@ -174,7 +178,9 @@ internal static class RoutingTrials
         }
     }
 
-    /// <summary>Requests that wait at other members have 4 MiB. The next one waits here, for at most a second.</summary>
+    /// <summary>
+    /// Relayed requests that wait at other members may total 4 MiB. A further request waits locally, for at most a second.
+    /// </summary>
     private static async Task WaitingRoomAsync(StubNetwork net, GroupRelay relay)
     {
         var large = new GroupRequest(Placed, RequestKind.AwaitReady, new byte[(2 << 20) - 2_048]) { WaitMilliseconds = 5_000 };

@@ -82,7 +82,10 @@ internal static class UpkeepTrials
             );
     }
 
-    /// <summary>A stopping node stays while its vote can move, and warns exactly if its operator can expect otherwise.</summary>
+    /// <summary>
+    /// A stopping node waits while its vote can still move to another member. Each case also says whether it must warn of an incomplete
+    /// handover.
+    /// </summary>
     public static async Task HandoversAsync(Trial trial)
     {
         const string Incomplete = "HandoverIncomplete";
@@ -158,7 +161,10 @@ internal static class UpkeepTrials
         }
     }
 
-    /// <summary>While an alert lasts, a ready node reports the troubles of others, and confines a memory alarm to their groups.</summary>
+    /// <summary>
+    /// While an alert is raised, a ready node reports the conditions of other members. A member's memory alarm affects only that member's
+    /// groups.
+    /// </summary>
     public static async Task AlertsAsync(Trial trial)
     {
         var cluster = await StubCluster.CreateAsync();
@@ -194,7 +200,9 @@ internal static class UpkeepTrials
         }
     }
 
-    /// <summary>One hold at a time lasts while its owner does, who notices a break.</summary>
+    /// <summary>
+    /// Only one owner at a time can suspend outbox delivery. The hold lasts while its owner lives, and the owner notices if it was broken.
+    /// </summary>
     public static async Task HoldsAsync(Trial trial)
     {
         var cluster = await StubCluster.CreateAsync();
@@ -242,7 +250,9 @@ internal static class UpkeepTrials
         Expect.Says("1 groups", directory.WhyNeeded(Self));
     }
 
-    /// <summary>A recovered group and the directory keep the queues that both have. Only the current controller decides that.</summary>
+    /// <summary>
+    /// After a recovery, only queues that are in both the group and the directory remain. Only the current controller may decide that.
+    /// </summary>
     private static async Task ReopenAsync(StubCluster cluster)
     {
         var place = await cluster.PlaceAsync(PlaceOn(2).RecoverAt(Id(2), isEmptied: false));

@@ -69,7 +69,7 @@ internal static class FoundingTrials
         founding.Found(InfoOf(1), result => isFounded = result);
         Expect.Equal(voters.IsEmpty && disk.Trouble == DiskFault.None, isFounded);
 
-        // Only a node without data and without unapplied entries gives way.
+        // A node abandons its own cluster for another only if it has no data and no unapplied entries.
         if (isFounded == false)
         {
             Expect.Throws<GaveWayException>(() => founding.GiveWay());
@@ -100,7 +100,7 @@ internal static class FoundingTrials
         var running = watch.RunAsync(one => announced.Add(one.IsWritten), default);
         await node.Session.Keys.PutAsync("key", "value"u8.ToArray());
 
-        // An advice is repeated each minute, and one of another kind comes at once.
+        // The same advice is logged once a minute, but advice of another kind is logged at once.
         Show(new([2], true));
         await PassAsync(59);
         Expect.Equal((ConditionKind.OtherCluster, "ClusterAdvice"), (consensus.Conditions.Cluster?.Kind, trial.TakeLog()));
@@ -114,7 +114,7 @@ internal static class FoundingTrials
         Expect.Equal("Superseded ClusterAdvice", trial.TakeLog());
         Expect.That(consensus.Group.Refusal is not null && !running.IsCompleted && announced is [false, true]);
 
-        // The refusal outlasts a restart, but not the log.
+        // A superseded node still refuses to serve after a restart, but not once its log is gone.
         Show(Lineage.None);
         await CancelsAsync(stop => watch.RunAsync(static _ => { }, stop));
         new ClusterFencing(new StubGroup(GroupInfo.First).Group, layers.Env.Folder, trial).Resume();

@@ -34,7 +34,8 @@ internal static class JoinerTrials
             Expect.Equal(message, trial.TakeLog());
         }
 
-        // Without a hope of an answer, it waits once to be found, but never by a node that is not the named one.
+        // If no address can answer, the node waits once for the cluster to contact it. It skips that wait if an address led to the wrong
+        // peer.
         node.Net[4].IsDown = node.Net[6].IsFrozen = true;
         node.Net[5].Delays[StubCall.Login] = 99;
         await GivesUpAsync(0, dials: 2, [true], AddressOf(4));
@@ -51,11 +52,11 @@ internal static class JoinerTrials
             node.Joiner.MeetAsync([AddressOf(4)], static _ => [], static _ => Task.FromResult(true), Seconds(9), stop)
         );
 
-        // The end of a silent connection is no refusal.
+        // A connection that is closed because the peer is silent does not count as a refusal, so the node keeps trying.
         var frozen = node.Joiner.MeetAsync([AddressOf(6)], static _ => [], static _ => Task.FromResult(false), Seconds(60), default);
         await TakesAsync(55, Expect.ThrowsAsync<WetwareException>(frozen), slack: 5.1);
 
-        // A late pause leaves no time for the last attempt.
+        // If a pause uses up the time for the last attempt, joining still fails with a WetwareException.
         node.IsExpected = static () => PassAsync(20).ContinueWith(static _ => false, TaskScheduler.Default);
         await Expect.ThrowsAsync<WetwareException>(node.MeetAsync(AddressOf(5)));
 
@@ -139,7 +140,7 @@ internal static class JoinerTrials
         await ShowAsync(1, asks: 0, "", leader: 1, [1]);
         await ShowAsync(6, asks: 0, "StillVotes", leader: 2, [1, 2]);
 
-        // A member asks after five seconds without a leader, counted from the last one.
+        // A member asks to join again after five seconds without a leader, counted from when it last had one.
         await ShowAsync(4, asks: 0, "", leader: 0, [1, 2]);
         await ShowAsync(0.5, asks: 0, "", leader: 2, [1, 2]);
         await ShowAsync(3, asks: 0, "", leader: 0, [1, 2]);
@@ -210,7 +211,7 @@ internal static class JoinerTrials
 
         public List<string?> Reports { get; } = [];
 
-        /// <summary>For each wait to be found, whether it was the last.</summary>
+        /// <summary>One item for each time that the node waited for the cluster to contact it: true if that was its final wait.</summary>
         public List<bool> Chances { get; } = [];
 
         public Func<Task<bool>> IsExpected { get; set; } = static () => Task.FromResult(false);

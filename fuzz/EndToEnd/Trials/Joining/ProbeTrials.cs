@@ -13,7 +13,9 @@ namespace Wetware.Fuzz.EndToEnd.Trials.Joining;
 /// <summary>What a node finds out about itself by asking others.</summary>
 internal static class ProbeTrials
 {
-    /// <summary>The only voter leads unless a peer has continued its group. After a long rest, it first listens for five seconds.</summary>
+    /// <summary>
+    /// A sole voter leads unless a peer has a later state of its group. After a long downtime, it first listens for peers for five seconds.
+    /// </summary>
     public static async Task SingleVoterAsync(Trial trial)
     {
         var net = new StubNetwork();
@@ -71,7 +73,10 @@ internal static class ProbeTrials
         }
     }
 
-    /// <summary>A member asks its leader first, until one reaches it or three fail. An uncertain round changes nothing.</summary>
+    /// <summary>
+    /// A member asks other members to dial it back, the leader first, until one succeeds or three fail. An inconclusive round changes
+    /// nothing.
+    /// </summary>
     public static async Task ReachabilityAsync(Trial trial)
     {
         var (net, group) = (new StubNetwork(), new StubGroup(GroupInfo.First));
@@ -112,7 +117,7 @@ internal static class ProbeTrials
             wasUnreached = isUnreached;
         }
 
-        // A node that has just joined need not wait for the long pause.
+        // A node that has just joined probes soon, without waiting for the long interval between probes.
         group.Show(leader: 4, [4]);
         var running = CancelsAsync(probe.RunAsync, after: 11);
         group.Show(leader: 4, [1, 4, 5]);
@@ -121,7 +126,9 @@ internal static class ProbeTrials
         Expect.InOrder([4], net.Take(StubCall.Reach));
     }
 
-    /// <summary>The leader, or without one each voter, looks once a second at former places where no known node is.</summary>
+    /// <summary>
+    /// Once a second, the leader dials the addresses of former voters at which it knows no node. Without a leader, each voter does so.
+    /// </summary>
     public static async Task FormerPlacesAsync(Trial trial)
     {
         var (net, group, table) = (new StubNetwork(), new StubGroup(GroupInfo.First), new RoutingTable());

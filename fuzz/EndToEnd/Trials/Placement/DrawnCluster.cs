@@ -135,7 +135,10 @@ internal sealed class DrawnCluster
         }
     }
 
-    /// <summary>Working replicas are sound, and sound ones are ready. Lagging ones have not applied the last change of node 1.</summary>
+    /// <summary>
+    /// <c>Working</c> is a subset of <c>Sound</c>, which is a subset of <c>Ready</c>. <c>Lagging</c> replicas have not applied the last
+    /// change of node 1.
+    /// </summary>
     internal sealed record Group(
         GroupId Id,
         ImmutableArray<NodeId> Voters,

@@ -17,7 +17,7 @@ internal sealed class MoveRules(Dictionary<NodeId, Site> sites, GroupPlace[] all
 
     private ImmutableArray<NodeId> Voters => place.Wanted;
 
-    /// <summary>The next voters for the most urgent goal, unless they must wait for other arrivals.</summary>
+    /// <summary>The voters after the most urgent move; the current voters if a new voter cannot receive a replica yet.</summary>
     public ImmutableArray<NodeId> NextVoters() =>
         Voters
             .SelectMany(Repairs)
@@ -110,7 +110,7 @@ internal sealed class MoveRules(Dictionary<NodeId, Site> sites, GroupPlace[] all
             select site.Node
         ).Take(1);
 
-    /// <summary>The pairs that share a zone.</summary>
+    /// <summary>The number of pairs of nodes that share a zone.</summary>
     private int Crowding(ImmutableArray<NodeId> nodes) =>
         nodes.Where(sites.ContainsKey).CountBy(node => sites[node].Zone).Sum(static zone => zone.Value * (zone.Value - 1) / 2);
 

@@ -18,7 +18,7 @@ internal static class PlannerTrials
         var sites = DrawSites(trial, nodes);
         var place = DrawPlace(trial, nodes);
 
-        // Groups that are not founded are a load, and never move.
+        // The other groups are not founded yet, so they count as load on their nodes but never move.
         var others = Enumerable
             .Range(0, trial.Between(0, 3))
             .SelectMany(_ =>

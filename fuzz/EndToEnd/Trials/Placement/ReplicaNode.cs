@@ -68,7 +68,7 @@ internal sealed class ReplicaNode : ILogScheduler
 
     public bool Follow(GroupPlace place) => _replicas.Follow(place, DirectoryOf(3));
 
-    /// <summary>Expects that following an entry needs the disk once.</summary>
+    /// <summary>Makes the node adopt a placement, and expects that this completes only after one round of disk work.</summary>
     public ReplicaNode Reach(GroupPlace place)
     {
         Expect.That(!Follow(place) && !Follow(place));

@@ -29,7 +29,7 @@ internal static class ReplicaTrials
 
     private static ReplicaNode Empty(Trial trial) => new(new((ulong)trial.Between(1, 1_000)) { IsPrompt = true });
 
-    /// <summary>Has one key, in entry 2.</summary>
+    /// <summary>Creates a follower whose state has one key, written by log entry 2.</summary>
     private static ReplicaNode Follower(Trial trial)
     {
         var node = Empty(trial).Reach(Home with { Settled = default });
@@ -59,7 +59,7 @@ internal static class ReplicaTrials
         var away = PlaceOn(2, 3, 4) with { Settled = new(2) };
         Expect.That(node.Follow(away with { Coming = Ids(4) }) && node.Follow(away with { Settled = new(1) }));
 
-        // The group comes back while the mark is being stored.
+        // The group writes to this replica again while the replica's deletion marker is being stored.
         Expect.That(!node.Follow(away));
         node.Append(isCommitted: true);
         Expect.Equal((2, 1), (node.Run().Keys, node.Snapshots.Length));
@@ -121,7 +121,7 @@ internal static class ReplicaTrials
         Expect.That(!node.Follow(place) && node.Run().Keys == 2);
         Expect.That(node.Reach(place) is { Count: 1, Keys: 0, Stored.StoredLast.Value: 4 } && node.Follow(place));
 
-        // Who has seen a term of an epoch must not found it.
+        // A node that has already seen a Raft term of an epoch must not found that epoch again.
         node.Receive(new() { Type = MessageType.MsgHeartbeat, Term = new(GroupEpoch.Start(1)) });
         Expect.That(node.Run().Follow(Home.RecoverAt(Self, isEmptied: true)) && node.Run().Group!.Status.Voters.IsEmpty);
         Expect.Same([Self], Empty(trial).Reach(Home.RecoverAt(Self, isEmptied: true)).Group!.Status.Voters);

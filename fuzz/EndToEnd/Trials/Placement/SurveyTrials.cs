@@ -38,7 +38,7 @@ internal static class SurveyTrials
         Expect.Same(UpTo(4).Where(place.IsAt).Append(Id(5)), UpTo(6).Where(other.Knows));
         Expect.Same([], other.Places[0].ReadySpares);
 
-        // A member speaks only for itself, and of a mismatch whose culprit is unknown.
+        // A member's report counts only if it is about that member, or about a digest mismatch whose faulty replica is unknown.
         var said = new HealthCondition(
             trial.Pick(ConditionKind.DigestMismatch, ConditionKind.LogForked, ConditionKind.DiskFull),
             default,
@@ -69,7 +69,7 @@ internal static class SurveyTrials
         );
     }
 
-    /// <summary>Node 1 waits at its stop exactly while a vote can still move, and knows which groups need it.</summary>
+    /// <summary>A stopping node 1 waits exactly as long as one of its votes can still move, and knows which groups need it.</summary>
     public static void StopSteps(Trial trial)
     {
         var cluster = new DrawnCluster(trial);

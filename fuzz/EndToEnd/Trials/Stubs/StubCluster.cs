@@ -84,7 +84,7 @@ internal sealed class StubCluster
         return node;
     }
 
-    /// <summary>A real node, which stops at once, lends its options and its clock.</summary>
+    /// <summary>Creates the cluster with the options and the clock of a real node, which is started for that and stopped at once.</summary>
     public static async Task<StubCluster> CreateAsync()
     {
         await using var node = await StartNodeAsync();

@@ -42,7 +42,7 @@ internal sealed class StubNetwork : IConnectionSecurity
     public static (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)? Find(NodeId node) =>
         (PeerOf(NumberOf(node)), [AddressOf(NumberOf(node))]);
 
-    /// <summary>The nodes that have got such a call since the last time, in order.</summary>
+    /// <summary>Returns, in order, the nodes that have received this kind of call since it was last taken.</summary>
     public int[] Take(StubCall call)
     {
         int[] nodes = [.. from one in Calls where one.Call == call select one.Node];

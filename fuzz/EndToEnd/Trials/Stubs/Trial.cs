@@ -69,7 +69,7 @@ internal sealed class Trial(ulong seed) : ILogger
 
     public T Pick<T>(params ReadOnlySpan<T> choices) => choices[Between(0, choices.Length - 1)];
 
-    /// <summary>One of the rare values with a probability, and otherwise the usual one.</summary>
+    /// <summary>Returns one of the rare values with the given probability, and otherwise the usual value.</summary>
     public T Vary<T>(double probability, T usual, params ReadOnlySpan<T> rare) => Chance(probability) ? Pick(rare) : usual;
 
     public ImmutableArray<T> Some<T>(IEnumerable<T> items, double probability = 0.5) => [.. items.Where(_ => Chance(probability))];

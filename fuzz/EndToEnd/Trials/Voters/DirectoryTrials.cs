@@ -13,7 +13,10 @@ internal static class DirectoryTrials
 {
     private const int Nodes = 70;
 
-    /// <summary>It follows the configuration, and remembers who was removed by an order, and where other voters were.</summary>
+    /// <summary>
+    /// The directory follows the Raft configuration. It remembers the members that an operator removed, and the addresses of other former
+    /// voters.
+    /// </summary>
     public static void MemberHistory(Trial trial)
     {
         var node = Cores.Create(ConfState.OfVoters(Self));
@@ -38,7 +41,7 @@ internal static class DirectoryTrials
             }
         }
 
-        // The core refuses this one.
+        // The Raft core refuses this change, because it would remove the only voter.
         Apply(ConfChangeType.RemoveNode, Self, InfoOf(1));
         Expect.Same(node.ConfState.Learners.Add(Self), directory.Members.Select(static one => one.Node));
         Expect.Same(Ids(retired), UpTo(Nodes).Where(directory.IsRetired));
@@ -60,7 +63,9 @@ internal static class DirectoryTrials
             directory.Apply(new(default, default, EntryType.ConfChangeV2, MembershipPlanner.Change(type, id, named).Encode()), node);
     }
 
-    /// <summary>What is written is read again. What is cut is refused, except where an earlier version ended.</summary>
+    /// <summary>
+    /// Encoded values round-trip. Truncated data is refused, unless it ends where an earlier version of the format ended.
+    /// </summary>
     public static void MemberCodecs(Trial trial)
     {
         var info = InfoOf(trial.Between(1, 200)) with { Votes = trial.Chance(), Addresses = trial.Some([AddressOf(1), AddressOf(2)]) };

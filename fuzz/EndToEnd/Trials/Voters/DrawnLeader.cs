@@ -44,7 +44,10 @@ internal sealed class DrawnLeader
         from one in ConfChangeV2.TryDecode(entry, out var change) ? change.Changes : []
         select $"{one.Type switch { ConfChangeType.AddNode => '+', ConfChangeType.RemoveNode => '-', _ => '~' }}{NumberOf(one.NodeId)}";
 
-    /// <summary>Elects it, and lets it hear its members. It can make a change of its own only in the last tick, if at all.</summary>
+    /// <summary>
+    /// Elects the node, and feeds it the reports of its members. It may propose a membership change only in the last tick, and only if
+    /// <c>plans</c> is true.
+    /// </summary>
     public DrawnLeader Lead(bool plans = false)
     {
         Node.Elect();
@@ -74,7 +77,7 @@ internal sealed class DrawnLeader
 
     public int VotersIn(string zone) => Voters.Count(one => one.Zone == zone);
 
-    /// <summary>The spare in the zone with the fewest other voters, and then in that of the voter.</summary>
+    /// <summary>The spare in the zone with the fewest other voters. On a tie, the zone of the replaced voter wins.</summary>
     public KnownMember? SubstituteFor(KnownMember voter) =>
         Learners.Where(static one => one.IsSpare).MinBy(one => VotersIn(one.Zone) - (one.Zone == voter.Zone ? 1.5 : 0));
 

@@ -6,7 +6,7 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Voters;
 
-/// <summary>What is true of a member, and its leader has heard.</summary>
+/// <summary>The true state of a member, which is also reported to its leader.</summary>
 internal sealed record KnownMember(MemberInfo Info, bool IsVoter, string Zone, int Silent, ulong Match, ulong Behind)
 {
     public const int GoneTicks = 3;

@@ -34,7 +34,7 @@ internal static class LeadershipTrials
 
         if (own.Fault == DiskFault.None)
         {
-            // A leader that only stops waits for a change of members.
+            // A leader that is stopping with a healthy disk does not transfer the leadership while a membership change is pending.
             leader.Node.Core.PendingConfIndex = leader.Node.LastIndex.Next;
             Tick(null);
             leader.Node.Core.PendingConfIndex = default;
@@ -59,7 +59,7 @@ internal static class LeadershipTrials
         }
     }
 
-    /// <summary>The followers campaign two ticks apart, and each group begins with another one.</summary>
+    /// <summary>The followers campaign two ticks apart, and the follower that goes first differs from group to group.</summary>
     public static void EarlyElections(Trial trial)
     {
         var followers = Enumerable.Range(2, trial.Between(2, 4)).ToArray();
@@ -83,7 +83,7 @@ internal static class LeadershipTrials
                 ticks.AddRange(node.SoftState.Role == Role.Follower ? [] : [tick]);
                 unled += node.SoftState.Leader == NodeId.None ? 1 : 0;
 
-                // A late message of the leader counts only after the turn of this member.
+                // Late messages from the failed leader are ignored until this member has had its turn to campaign.
                 node.Core.BecomeFollower(node.HardState.Term, Id(1));
                 meanwhile?.Invoke(node);
                 election.Tick();
@@ -94,7 +94,10 @@ internal static class LeadershipTrials
         }
     }
 
-    /// <summary>A pre-vote from just before the report is answered. The second candidate does not wait for one with a shorter log.</summary>
+    /// <summary>
+    /// A pre-vote that arrives just before the leader is reported down is answered. The second candidate does not wait for a first
+    /// candidate with a shorter log.
+    /// </summary>
     public static void EarlyPreVotes(Trial trial)
     {
         var (rank, isShorter, ticks, comesFirst) = (trial.Between(1, 2), trial.Chance(), trial.Between(0, 3), trial.Chance());

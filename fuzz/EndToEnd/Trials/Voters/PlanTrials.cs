@@ -12,7 +12,7 @@ namespace Wetware.Fuzz.EndToEnd.Trials.Voters;
 /// <summary>The changes that the leader of the first group makes by itself.</summary>
 internal static class PlanTrials
 {
-    /// <summary>It makes one of the changes that its most urgent duty allows, and logs that reason.</summary>
+    /// <summary>The leader makes one of the changes that its most urgent duty allows, and logs that reason.</summary>
     public static void MemberPlan(Trial trial)
     {
         var isPlaced = trial.Chance(0.05);
@@ -29,7 +29,9 @@ internal static class PlanTrials
         );
     }
 
-    /// <summary>It knows the state of each member, and whether that is to get a vote. A follower knows neither.</summary>
+    /// <summary>
+    /// The leader knows the state of each member, and whether that member is to become a voter. A follower knows neither.
+    /// </summary>
     public static void MemberStates(Trial trial)
     {
         var isPlaced = trial.Chance(0.05);

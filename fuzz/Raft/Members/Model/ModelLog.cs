@@ -38,7 +38,7 @@ internal sealed class ModelLog
 
     public ulong Last => (ulong)Entries.Count - 1;
 
-    /// <summary>Its order is that of elections.</summary>
+    /// <summary>The term and index of the last entry. The tuples compare as Raft compares logs in an election.</summary>
     public (ulong Term, ulong Index) End => (Entries[^1].Term.Value, Last);
 
     public ulong Commit { get; private set; }
@@ -55,7 +55,7 @@ internal sealed class ModelLog
 
     public void CommitTo(ulong index) => Commit = Math.Max(Commit, index);
 
-    /// <summary>The first entry of a range, and those that stay within a size.</summary>
+    /// <summary>Returns the entries of a range up to a size limit, but always the first entry.</summary>
     public Entry[] Read(ulong after, ulong last, ulong bytesMax = ulong.MaxValue)
     {
         var bytes = 0UL;

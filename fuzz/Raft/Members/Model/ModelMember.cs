@@ -31,7 +31,7 @@ internal sealed class ModelMember
 
     public ModelFollower Follower { get; private set; }
 
-    /// <summary>Null in the other roles.</summary>
+    /// <summary>The leader's state; null unless the member leads.</summary>
     public ModelLeader? Leading { get; private set; }
 
     public ConfState Members { get; private set; } = ConfState.Empty;
