@@ -81,7 +81,7 @@ def filling_disk(trio: Cluster, _: Prometheus) -> Steps:
 def full_disk(trio: Cluster, _: Prometheus) -> Steps:
     yield trio
     trio.nodes[2].leave_free(1 << 20)
-    # It takes writes while its log has room. If it leads, it then refuses some.
+    # The node accepts writes while its log has room. If it leads, it then refuses some.
     for _turn in range(12):
         with contextlib.suppress(Failure):
             trio.call("PUT", "/v1/keys/load", bytes(256 << 10))
@@ -227,7 +227,7 @@ def client_certificate(trio: Cluster, _: Prometheus) -> Steps:
         yield trio
 
 
-# It is the last, because it leaves five nodes.
+# This scenario runs last, because it leaves five nodes.
 @scenario("WetwareQueueWithoutLeader")
 def group_without_majority(trio: Cluster, prometheus: Prometheus) -> Steps:
     trio.grow(2)

@@ -41,7 +41,7 @@ public class CircleTests
     {
         var ours = CodeGraph.Instance.Assemblies.Single(one => one.GetName().Name == assembly);
 
-        // A module's entry point is in the namespace of the seam, although it is at the root of its project.
+        // Module entry points are left out: each is at the root of its project, but has the namespace of IWetwareModule.
         bool IsOurs(Type type) =>
             type.Assembly == ours
             && type.Namespace?.StartsWith("Wetware.", StringComparison.Ordinal) == true

@@ -9,7 +9,7 @@ namespace Wetware.Architecture.Tests;
 /// </summary>
 public partial class FileCircleTests
 {
-    /// <summary>It holds and validates the settings of all layers, and each layer may read it.</summary>
+    /// <summary>This file holds and validates the settings of all layers, so any layer may use it.</summary>
     private const string Options = "Node/Runtime/RuntimeOptions.cs";
 
     /// <summary>

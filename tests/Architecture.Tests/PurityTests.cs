@@ -42,7 +42,7 @@ public class PurityTests
         Assert.True(offences.Count == 0, string.Join("\n", offences));
     }
 
-    /// <summary>The loop's own clock stands still during a turn, and is behind the edge.</summary>
+    /// <summary>Code in a turn must use the loop's own time, which is fixed for the whole turn.</summary>
     [Theory]
     [InlineData("Wetware.Host.Consensus.RaftGroups.")]
     [InlineData("Wetware.Host.Consensus.RaftGroup.")]

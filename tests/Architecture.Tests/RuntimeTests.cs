@@ -25,7 +25,7 @@ public class RuntimeTests
     public void One_place_tells_the_machines_apart() =>
         Assert.Equal(["RequestTargets"], FilesWith(@"MachineRequest\.IsIn\b").Except(["MachineServer", "MachineReplica"]));
 
-    /// <summary>The two others are used without a node.</summary>
+    /// <summary><c>BootFinder</c> and <c>BootWatch</c> are exempt, because they are used without a node.</summary>
     [Fact]
     public void Only_the_options_name_the_clock_of_the_system() =>
         Assert.Equal(
@@ -33,7 +33,7 @@ public class RuntimeTests
             FilesWith(@"TimeProvider\.System|\.UtcNow\b|TickCount|new Timer\(").Except(["BootFinder", "BootWatch"])
         );
 
-    /// <summary>The other one only tests whether the process has a free descriptor.</summary>
+    /// <summary><c>Descriptors</c> is exempt, because it opens a socket only to test whether the process has a free descriptor.</summary>
     [Fact]
     public void Sockets_and_names_come_from_the_network_of_the_environment() =>
         Assert.Equal(
@@ -59,7 +59,7 @@ public class RuntimeTests
     public void No_module_sees_a_layer_or_a_loop() =>
         Assert.Empty(FilesWith(@"\b(\w+Layers?|NodeEnvironment|NodeRun|RaftLoop|RaftEvent|GossipLoop)\b", "Node/Modules/"));
 
-    /// <summary>A pooled request is filled anew for each use.</summary>
+    /// <summary><c>ReadIndexBatcher</c> is exempt, because the fields of its pooled requests are set again for each use.</summary>
     [Fact]
     public void No_part_is_wired_after_its_constructor() =>
         Assert.Empty(FilesWith(@"= null!;|\b(Func|Action|Lazy)\b.*\{ get; (private )?set; \}").Except(["ReadIndexBatcher"]));

@@ -7,7 +7,7 @@ namespace Wetware.Architecture.Tests;
 /// <summary>A library is a guest: it has no state outside its objects, and leaves the process's settings and collector alone.</summary>
 public class StaticStateTests
 {
-    /// <summary>The types that have static state, by its reason.</summary>
+    /// <summary>The types that may have static state, grouped by the reason.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
     {
         ["pools of unused buffers, objects and compiler processes"] =
@@ -81,7 +81,9 @@ public class StaticStateTests
         );
     }
 
-    /// <summary>A field of all threads that can be assigned, or that holds a lock, a pool or a concurrent collection.</summary>
+    /// <summary>
+    /// Whether a field is shared by all threads, and is either assignable or holds a lock, a pool or a concurrent collection.
+    /// </summary>
     private static bool IsMutable(FieldInfo field) =>
         !field.IsLiteral
         && !field.IsDefined(typeof(ThreadStaticAttribute))

@@ -4,8 +4,8 @@ using Wetware.Architecture.Tests.Code;
 namespace Wetware.Architecture.Tests;
 
 /// <summary>
-/// No package uses the calls of <c>BannedSymbols.Sync.txt</c>. The analyzer has one switch for all lists, and it is off in the folders
-/// that do the I/O of a core. So only this test sees those.
+/// No package uses the calls of <c>BannedSymbols.Sync.txt</c>. The analyzer has one switch for all lists, and it is off in the folders that
+/// do the I/O of a core. So only this test checks those folders.
 /// </summary>
 public class SyncTests
 {

@@ -28,7 +28,7 @@ public sealed class ByteArraysTests
             window[i] = ByteArrays.Rent(1100);
         }
 
-        // Other tests can take a few.
+        // Concurrent tests can take a few arrays from the shared pool, so allow some allocations.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50 * 2048);
         Assert.Equal(window.Length, window.Distinct().Count());
     }

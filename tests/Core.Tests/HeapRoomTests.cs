@@ -18,7 +18,7 @@ public sealed class HeapRoomTests
 
         (bool IsTight, int Trims) AfterCollections()
         {
-            // The finalizer of another test's collection may be running during the first one.
+            // Collect twice, because a finalizer from another test's collection may still be running during the first collection.
             for (var i = 0; i < 2; i++)
             {
                 GC.Collect();

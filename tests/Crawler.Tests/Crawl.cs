@@ -122,7 +122,7 @@ internal sealed class Crawl : IAsyncDisposable
 
         public void QueueUnavailable(string reason)
         {
-            // The test that causes it counts it.
+            // Ignored: a test that makes the queue unavailable counts the failures itself.
         }
     }
 }

@@ -86,7 +86,7 @@ public class RedirectTests
             linked.AddRange(site[last].Status == 200 && pages.Add(last) ? site[last].Links : []);
         }
 
-        // Without a context, each step runs within the call that releases it.
+        // Without a synchronization context, each step runs within the call that releases it.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         using var run = new RedirectRun(site) { ForgetsUrls = forgetsUrls };

@@ -15,7 +15,7 @@ public class RobotsTests
     // 2.2.1: without its own group, the crawler obeys the group for all crawlers.
     [InlineData("User-agent: other\nDisallow: /a\nUser-agent: *\nDisallow: /b", "/b", false)]
     [InlineData("User-agent: other\nDisallow: /a\nUser-agent: *\nDisallow: /b", "/a", true)]
-    // 2.2.1: with one, it does not.
+    // 2.2.1: with its own group, the crawler ignores the group for all crawlers.
     [InlineData("User-agent: wetware\nDisallow:\nUser-agent: *\nDisallow: /", "/x", true)]
     // 2.2.1: if neither is there, no rules apply.
     [InlineData("User-agent: other\nDisallow: /", "/x", true)]
@@ -23,7 +23,7 @@ public class RobotsTests
     [InlineData("User-agent: other\nUser-agent: wetware\nDisallow: /a", "/a", false)]
     // A longer name belongs to another crawler.
     [InlineData("User-agent: wetwarebot\nDisallow: /", "/x", true)]
-    // 2.2.2: the most specific match wins, and Allow between equals.
+    // 2.2.2: the most specific match wins, and Allow wins a tie.
     [InlineData("User-agent: *\nAllow: /a\nDisallow: /a/b\nAllow: /a/b/c", "/a/b/x", false)]
     [InlineData("User-agent: *\nAllow: /a\nDisallow: /a/b\nAllow: /a/b/c", "/a/b/c/d", true)]
     [InlineData("User-agent: *\nDisallow: /a\nAllow: /a", "/a", true)]

@@ -78,7 +78,7 @@ public class ShortcutTests
     {
         var html = string.Concat(pieces.Select(static (piece, i) => s_pieces[piece].Replace("#", $"{i}", StringComparison.Ordinal)));
 
-        // A list needs the whole page, and markup all attributes.
+        // The extra field disables the shortcuts: a list makes the parser read the whole page, and "::html" makes it keep all attributes.
         var plain = Read(
             html,
             [.. s_selectors.Select(static (one, i) => new ExtractField($"{i}", one)), new("all", "hr::html") { IsList = true }]

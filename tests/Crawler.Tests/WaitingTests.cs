@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Tests;
 
-/// <summary>Nothing waits for a server that is not its own.</summary>
+/// <summary>A slow server delays no work for other servers.</summary>
 public class WaitingTests
 {
     private static readonly FetcherOptions Patient = new()

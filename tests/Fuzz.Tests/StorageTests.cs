@@ -89,7 +89,7 @@ public sealed class StorageTests : IDisposable
         Assert.InRange(ReferredParts().Except(before).Count(), 0, 8);
         Assert.InRange(before.Length, (Messages / 256) - 1, int.MaxValue);
 
-        // Those of the index have 10 bytes for each message, and a few more.
+        // Index parts are recognized by their size: 10 bytes for each of 256 messages, plus a small overhead.
         string[] ReferredParts() => [.. _trial.FilesOf(".part").Where(name => _trial.Disk.Contents(name).Length is > 2_560 and < 2_800)];
     }
 

@@ -5,7 +5,7 @@ namespace Wetware.Generator.Tests;
 /// <summary>The installed Cap'n Proto compiler. Tests that need it are skipped where it is not installed.</summary>
 internal static class Capnp
 {
-    // CAPNP_ORACLE names another one than that on the PATH.
+    // The variable CAPNP_ORACLE selects a capnp program other than the one on the PATH.
     private static readonly string Program = Environment.GetEnvironmentVariable("CAPNP_ORACLE") is { Length: > 0 } path ? path : "capnp";
 
     private static readonly bool Installed = Array.Exists(
@@ -20,7 +20,9 @@ internal static class Capnp
     public static void RequireRelease() =>
         Assert.SkipUnless(Run([], "--version").AsSpan().IndexOf(" 1.5."u8) >= 0, "CAPNP_ORACLE does not name capnp 1.5");
 
-    /// <summary>Random only with WW_CASES: the tool has faults of its own, and a new one must not fail an unrelated change.</summary>
+    /// <summary>
+    /// The seed is random only if WW_CASES is set. The capnp tool has bugs too, and finding a new one must not fail an unrelated change.
+    /// </summary>
     public static ulong Seed() => Environment.GetEnvironmentVariable("WW_CASES") is null ? 1 : Testing.Property.Seed();
 
     /// <summary>Runs capnp with standard input and returns its standard output.</summary>

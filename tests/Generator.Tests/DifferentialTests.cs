@@ -75,7 +75,7 @@ public sealed class DifferentialTests
         ForEachSeed(seed =>
         {
             var (text, random) = (Encoding.UTF8.GetString(Everything.Random(seed, from)), new Random((int)seed));
-            // Names are most of the text, and all their damage is alike.
+            // Prefer a position that is not a letter. Names make up most of the text, and damaging any of them has the same effect.
             var at = Enumerable.Range(0, 4).Select(_ => random.Next(text.Length)).OrderBy(index => char.IsLetter(text[index])).First();
             text = text.Remove(at, random.Next(2)).Insert(at, Pieces[random.Next(Pieces.Length)]);
             Compare(Everything, from, "canonical", Encoding.UTF8.GetBytes(text), Around(text, at));

@@ -107,7 +107,7 @@ public sealed class OracleTests
                         .Select(part => part.Of(history));
                     foreach (var part in checker.Monitor is null ? [] : parts)
                     {
-                        // A check hides a monitor's wrong order, by searching, and the search, by not needing it.
+                        // Test the monitor and the search separately. In a full check, either one can hide a bug of the other.
                         var order = new List<int>();
                         Assert.True(
                             checker.Monitor!.Check(part, order, Budget.Unlimited) != Verdict.Linearizable

@@ -3,7 +3,7 @@ using Wetware.Queue.Keys;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>No account can use up what the cluster has for all.</summary>
+/// <summary>No account can exhaust a resource that all accounts share.</summary>
 public sealed class AccountTests : IDisposable
 {
     private const uint Greedy = 7;

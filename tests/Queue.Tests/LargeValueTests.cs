@@ -37,7 +37,7 @@ public sealed class LargeValueTests : IDisposable
         Assert.InRange(_replica.Machine.BytesNeeded, 0, Keys * ValueBytes / 4);
         Assert.InRange(_files.Bytes, Keys * ValueBytes * 9 / 10, Keys * ValueBytes * 11 / 10);
 
-        // Each chunk keeps a value of each round.
+        // Each round overwrites fewer keys than the round before, so every chunk keeps some live values.
         for (var round = 1; round < 8; round++)
         {
             Put(Enumerable.Range(0, Keys).Where(key => key % 8 >= round), round);

@@ -43,7 +43,7 @@ internal class Model
     protected virtual bool IsHeld(ModelMessage? message, LeaseToken token) =>
         message?.State == MessageState.Leased && message.Lease == token.Lease;
 
-    /// <summary>Whether an expired lease is no attempt, because its consumer had other messages.</summary>
+    /// <summary>Whether an expired lease does not count as an attempt, because its consumer also held other messages.</summary>
     protected virtual bool IsExcused(ModelMessage message) =>
         !message.IsSuspect && message.Sharing is LeaseSharing.Idle or LeaseSharing.Busy;
 
@@ -345,7 +345,9 @@ internal class Model
         return new QueueReply { Clock = Clock, Outcomes = results };
     }
 
-    /// <summary>A message needs room if only an earlier one of its transaction keeps it out.</summary>
+    /// <summary>
+    /// A skipped message still counts toward the limits if it was skipped only because of an earlier message in the same transaction.
+    /// </summary>
     private void ChargeLeftOut(QueueOperation operation, ModelQueue before)
     {
         var isKnown = operation.Key is { } key && before.Keys.Concat(before.OldKeys).Contains(Convert.ToHexString(key.Span));
@@ -592,7 +594,7 @@ internal class Model
         }
     }
 
-    /// <summary>One message of a group leads at a time.</summary>
+    /// <summary>Only one message of a group is active (ready, delayed or leased) at a time.</summary>
     private void Admit(ModelQueue queue, ModelMessage message, ulong delay)
     {
         if (message.Group > 0 && queue.Messages.Exists(other => other != message && other.Group == message.Group && other.Leads))

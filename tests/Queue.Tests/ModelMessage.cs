@@ -35,7 +35,9 @@ internal sealed class ModelMessage
 
     public uint Attempts { get; set; }
 
-    /// <summary>What its consumer has said it holds; a batch only if that had no other message.</summary>
+    /// <summary>
+    /// What else the consumer held when it leased this message. <c>Batch</c> becomes <c>Busy</c> if the batch had several messages.
+    /// </summary>
     public LeaseSharing Sharing { get; set; }
 
     /// <summary>Whether it is leased alone.</summary>

@@ -13,7 +13,7 @@ internal sealed class ModelQueue
 
     public List<ModelMessage> Messages { get; private init; } = [];
 
-    /// <summary>The keys since a time, and those before.</summary>
+    /// <summary>The current generation of deduplication keys. <c>OldKeys</c> is the previous generation.</summary>
     public HashSet<string> Keys { get; private set; } = [];
 
     public HashSet<string> OldKeys { get; private set; } = [];

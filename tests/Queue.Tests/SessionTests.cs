@@ -185,7 +185,9 @@ public sealed class SessionTests : IDisposable
         Assert.Equal(QueueStatus.Malformed, _queue.Do(QueueCommand.OpenSession, session, 1).Status);
     }
 
-    /// <summary>Who knows the number of a session gets the replies to its commands, so a client can make the number secret.</summary>
+    /// <summary>
+    /// Anyone who knows the number of a session gets the replies to its commands, so a client can make the number secret.
+    /// </summary>
     [Fact]
     public void The_number_of_a_session_can_contain_a_secret()
     {

@@ -5,7 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue.Tests;
 
 /// <summary>
-/// More work is due than a command does. A second replica has another layout, is often restored from a snapshot, and must always agree.
+/// More timers are due than one command can process. A second replica has another layout, is often restored from a snapshot, and must
+/// always agree.
 /// </summary>
 public sealed class TimerProcessorTests
 {
@@ -81,7 +82,7 @@ public sealed class TimerProcessorTests
     {
         var queue = Begin(new() { RetentionMilliseconds = isRetention ? 2 * Deadline : 0 });
 
-        // The last ones expire last, and are leased first.
+        // The last messages expire last, but have the highest priority and so are leased first.
         Fill(Many, i =>
             QueueOperation.Enqueue(queue, default) with
             {

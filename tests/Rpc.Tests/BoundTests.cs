@@ -30,7 +30,7 @@ public sealed class BoundTests
         }
 
         Assert.Equal(RpcErrorType.Overloaded, refused.Type);
-        // All except the refused one, and the bootstrap.
+        // The peer reads the bootstrap message and every call except the refused one.
         await peer.NextAsync(answers.Count);
         var last = bench.Echo(data).Untyped;
         Assert.Null(Refusal(last));

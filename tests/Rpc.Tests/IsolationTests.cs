@@ -103,7 +103,7 @@ public sealed class IsolationTests
         var (error, isSeen) = (new RpcException("too late"), false);
         TaskScheduler.UnobservedTaskException += Note;
         await Task.Run(CancelAndFailAsync);
-        // Leaves the stack that still refers to the tasks.
+        // Yield, so that the current stack no longer keeps the tasks alive.
         await Task.Yield();
         GC.Collect();
         GC.WaitForPendingFinalizers();

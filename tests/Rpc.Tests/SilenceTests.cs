@@ -40,7 +40,7 @@ public class SilenceTests
         for (var looks = 0; looks < 5 * SilenceWatch.LooksMax; looks++)
         {
             pair.Client.Silence!.Look();
-            // The answer to a question like that of the watch, whose own answer came before it.
+            // This round trip is a barrier: the watch's own probe was sent earlier, so it has been answered by then.
             using var there = pair.Client.Bootstrap();
             await there.WhenSettledAsync().WaitAsync(s_patience, TestContext.Current.CancellationToken);
         }
@@ -105,7 +105,7 @@ public class SilenceTests
         Assert.Null(Record.Exception(watch.Start));
     }
 
-    /// <summary>It never reports its stop either.</summary>
+    /// <summary>A transport that throws on a flush, and never reports that it has stopped.</summary>
     private sealed class FaultyTransport : FrameTransport
     {
         public override string Peer => "a peer";

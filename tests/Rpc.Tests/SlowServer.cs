@@ -49,7 +49,7 @@ internal sealed class SlowServer : Worker.IServer, IDisposable
         var running = new TaskCompletionSource();
         lock (Started)
         {
-            // Together, so that a test can end each call that it sees.
+            // Both are updated under one lock, so that a test can end each call that it sees in Started.
             Started.Add(name);
             _running.Enqueue(running);
         }

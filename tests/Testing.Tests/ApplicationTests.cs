@@ -312,7 +312,7 @@ public class ApplicationTests
             await Task.Delay(500, stop);
         }
 
-        // If another is faster, this throws and the program starts again.
+        // If another instance gets there first, this throws and the program restarts.
         if (way == "key")
         {
             await session.Keys.PutAsync("ledger", "1"u8.ToArray(), new() { ExpectedRevision = 0, TimeToLive = timeToLive }, stop);

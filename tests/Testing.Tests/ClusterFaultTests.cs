@@ -33,7 +33,7 @@ public sealed class ClusterFaultTests
         Assert.NotNull(await restarted.Session.Keys.GetAsync("c"));
         Assert.NotNull(await cluster.Session.Keys.GetAsync("c"));
 
-        // Disposing must not wait for it.
+        // Disposing the cluster must not wait for the paused node.
         await cluster.PauseAsync(restarted);
     }
 

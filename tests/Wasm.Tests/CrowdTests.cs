@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Tests;
 
-/// <summary>Runs alone, because it takes all that the process has for guests.</summary>
+/// <summary>Runs alone, because it uses up the process-wide resources for guests.</summary>
 [CollectionDefinition(nameof(CrowdTests), DisableParallelization = true)]
 [Collection(nameof(CrowdTests))]
 public class CrowdTests
@@ -52,7 +52,7 @@ public class CrowdTests
         Assert.Equal((TrapKind.Interrupted, TrapKind.Interrupted), (ends[0], ends[^1]));
         Assert.InRange(ends.Count(static end => end == TrapKind.CallStackExhausted), 1, Count - 5);
 
-        // They have given everything back.
+        // The guests have released all their stack memory, so a new share can take all of it.
         var all = new Runtime.StackShare(stacks, 0, static () => Assert.Fail("evicted"));
         all.Fit(4 << 20);
         all.Fit(0);
@@ -82,7 +82,7 @@ public class CrowdTests
 
     private static int Mappings() => File.ReadLines("/proc/self/maps").Count();
 
-    /// <summary>Returns the mappings of the process while so many guests wait.</summary>
+    /// <summary>Returns the number of memory mappings of the process while <c>count</c> guests wait.</summary>
     private static int Crowd(IModule module, int count)
     {
         var mappings = 0;

@@ -5,7 +5,7 @@ namespace Wetware.Wasm.Tests;
 /// <summary>The form of exceptions that clang emits by default, on both engines.</summary>
 public sealed class LegacyExceptionTests
 {
-    // Each returns 7.
+    // Each of these cases must return 7.
     private static readonly string[] s_cases =
     [
         "try (result i32) i32.const 7 end",

@@ -86,7 +86,7 @@ public sealed class AdvertiseTests : IDisposable
             Assert.Contains($"cannot reach this node at {elsewhere}", line, StringComparison.Ordinal);
             var told = $"cannot be reached at {elsewhere}";
             await first.Log.FirstAsync(line => line.Contains(told, StringComparison.Ordinal), "a line of the leader");
-            // The note follows the line.
+            // The note in the status appears after the log line, so poll for it.
             var status = await Patience.Until(
                 first.StatusAsync,
                 status => status?.Note.Contains(told, StringComparison.Ordinal) == true,

@@ -34,7 +34,7 @@ public sealed class DescriptorTests : IDisposable
         Assert.Equal(0, await node.StopAsync());
     }
 
-    /// <summary>With the lower limit, the idle node has little more than its reserve.</summary>
+    /// <summary>With a limit of 190, even an idle node has few free descriptors beyond those that it keeps in reserve.</summary>
     [Theory]
     [InlineData(256)]
     [InlineData(190)]

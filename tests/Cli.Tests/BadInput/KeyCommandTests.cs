@@ -29,7 +29,7 @@ public sealed class KeyCommandTests(LiveNode live) : IClassFixture<LiveNode>
         await PrintsAsync("""{"queue":"q","removed":1}""", "queue", "purge", "q", "--yes");
     }
 
-    /// <summary>Scripts take the standard error of a command for its complaints.</summary>
+    /// <summary>Scripts treat any output on standard error as a sign of trouble.</summary>
     [Fact]
     public async Task A_command_that_succeeds_complains_about_nothing()
     {

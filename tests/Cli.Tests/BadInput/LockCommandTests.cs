@@ -68,7 +68,7 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the test looks for the process in /proc");
 
-        // With --json, the process keeps the pipe of ww open.
+        // With --json, the leftover background process keeps the output pipe to ww open.
         var script = $"sleep 100 {(format == "--json" ? "" : "> /dev/null")} 2> /dev/null & echo $! >&2; seq 20000; exit 3";
         var ran = await Ww.RunAsync(["lock", "left", "--leftovers", leftovers, format, .. Join, "--", "sh", "-c", script]);
         var left = int.Parse(ran.Error.Split('\n')[0], System.Globalization.CultureInfo.InvariantCulture);

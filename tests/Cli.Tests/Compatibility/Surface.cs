@@ -88,7 +88,7 @@ internal static partial class Surface
         }
     }
 
-    /// <summary>They are in no PublicAPI file. The check of the released schemas covers their members.</summary>
+    /// <summary>The generated types are in no PublicAPI file. The test of the released schemas covers their members.</summary>
     private static IEnumerable<SurfaceItem> GeneratedTypes(Assembly[] packages) =>
         from type in packages.SelectMany(static package => package.GetExportedTypes())
         where !type.IsNested && type.Namespace!.Split('.')[^1] is "Generated" or "Wire" or "Schema"

@@ -8,7 +8,9 @@ using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Contract;
 
-/// <summary>A cluster with the four entries, all at one node. That is a follower, if there is one.</summary>
+/// <summary>
+/// A cluster with four entry points: the embedded session, a client, HTTP and ww. All use the same node, a follower if there is one.
+/// </summary>
 public sealed class Entries : IAsyncLifetime
 {
     /// <summary>A client gives up after a minute, and the quorum of a stream is checked some time before that.</summary>
@@ -50,7 +52,10 @@ public sealed class Entries : IAsyncLifetime
         All["ww"] = new WwEntry($"{Node.Addresses[0]}", Cluster.ClientOptions.Namespace);
     }
 
-    /// <summary>Runs a story through all entries that have its operations, at once. Each gets a new queue, whose name is also a free key.</summary>
+    /// <summary>
+    /// Runs a scenario concurrently through each entry point that supports its operations. Each run gets a new queue, whose name is also an
+    /// unused key.
+    /// </summary>
     internal Task EachAsync<T>(Func<T, string, Task> story, QueueOptions options = default)
         where T : Entry =>
         Task.WhenAll(
@@ -68,7 +73,9 @@ public sealed class Entries : IAsyncLifetime
                 })
         );
 
-    /// <summary>Returns a step for the stories of all entries: when the last has reached it, a fault happens, and then all go on.</summary>
+    /// <summary>
+    /// Returns a barrier for the concurrent scenarios. When all have reached it, the fault is injected, and then all continue.
+    /// </summary>
     internal Func<Task> Together(Func<Task> fault)
     {
         var (arrived, done) = (0, new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously));

@@ -30,7 +30,7 @@ internal abstract class Entry
     /// <summary>The existing values with a prefix, and the new ones.</summary>
     public abstract IAsyncEnumerable<string> WatchAsync(string prefix);
 
-    /// <summary>Acquires and releases a lock, and returns its fencing token. A wait in vain is a conflict.</summary>
+    /// <summary>Acquires and releases a lock, and returns its fencing token. If the wait times out, it fails with a conflict.</summary>
     public abstract Task<ulong> PassLockAsync(string name, int waitSeconds);
 
     /// <summary>Asserts that an operation fails for one of some reasons.</summary>
@@ -40,6 +40,8 @@ internal abstract class Entry
         Assert.True(reasons.Select(Reported).Contains(failure.Reason), $"{GetType().Name}: {failure.Reason}: {failure.Message}");
     }
 
-    /// <summary>What this entry can tell of a reason.</summary>
+    /// <summary>
+    /// Maps a failure reason to the reason that this entry point reports, because not all of them can distinguish every reason.
+    /// </summary>
     protected virtual FailureReason Reported(FailureReason reason) => reason;
 }

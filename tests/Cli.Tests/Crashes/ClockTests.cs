@@ -53,7 +53,7 @@ public sealed class ClockTests : IDisposable
         Assert.SkipUnless(File.Exists(Faketime), "needs faketime");
         using var leader = new WwNode("a", _folder.FullPath);
         await leader.StartAsync();
-        // This node waits longer, so the other one is elected again.
+        // Node b has a longer election timeout, so node a is elected again.
         var patient = new Dictionary<string, string>(StringComparer.Ordinal) { ["WW_ELECTION_TICKS"] = "60" };
         using var voter = new WwNode("b", _folder.FullPath, leader.Address) { Environment = patient };
         await voter.StartAsync();

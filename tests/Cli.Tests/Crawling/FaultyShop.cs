@@ -5,7 +5,7 @@ using static Wetware.Cli.Tests.Crawling.ScriptedSite;
 
 namespace Wetware.Cli.Tests.Crawling;
 
-/// <summary>A shop whose products are in a chain of lists and in a sitemap, and the ways in which its pages say "not now".</summary>
+/// <summary>A shop whose products are in a chain of lists and in a sitemap, and whose pages can fail temporarily in several ways.</summary>
 internal sealed class FaultyShop
 {
     public const int Products = 40;

@@ -134,7 +134,7 @@ public sealed class ProgramFetchTests
         var both = FetchTwiceAsync();
         while (!both.IsCompleted)
         {
-            // A request that nothing holds back gets as far as this one to another host.
+            // This request to another host is a barrier: by its end, any request that is not being delayed has arrived too.
             Assert.Equal("200 ", await FetchAsync(await client.OpenSessionAsync(["http=" + free.Authority]), free.Root));
             Interlocked.Increment(ref hours);
             await cluster.AdvanceAsync(TimeSpan.FromHours(1));

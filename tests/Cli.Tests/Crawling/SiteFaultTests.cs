@@ -25,7 +25,7 @@ public sealed class SiteFaultTests
         // Most of a case is waiting for the attempts of its URLs.
         await Parallel.ForAsync(0, cases, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (number, _) =>
         {
-            // Each kind comes alone first, so that no other one can give it away.
+            // The first cases have one kind of fault each, so that the detection of another fault cannot hide a missed one.
             var faults = Generate(new Random(unchecked((int)seed + number)), number < kinds.Length ? [kinds[number]] : kinds);
             if (await FindViolationAsync(faults, hasEarlier) is not { } violation)
             {
@@ -66,7 +66,7 @@ public sealed class SiteFaultTests
         await using var site = await ScriptedSite.StartAsync(shop.Answer);
         string[] clean = ["url,name,price", .. Enumerable.Range(0, Products).Select(i => $"{site.Root}/p/{i},Item {i},{i}.50")];
 
-        // Its line ends tell the earlier file from one that a run has written.
+        // The earlier file has different line endings than a run writes, so the test can tell whether it was replaced.
         var earlier = string.Join('\n', clean);
         await (hasEarlier ? File.WriteAllTextAsync(csv, earlier) : Task.CompletedTask);
         string[] command =

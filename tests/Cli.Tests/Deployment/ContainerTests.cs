@@ -72,7 +72,9 @@ public sealed class ContainerTests : IDisposable
         Assert.Equal("0", Find(Read("kubernetes/ephemeral.yaml")[^1], "spec", "strategy", "rollingUpdate", "maxUnavailable"));
     }
 
-    /// <summary>These block openat2 for cached reads, executable memory for the compilers, and sched_setattr for programs.</summary>
+    /// <summary>
+    /// These systemd settings would block openat2 for cached reads, executable memory for the compilers, and sched_setattr for programs.
+    /// </summary>
     [Theory]
     [InlineData("RestrictSUIDSGID")]
     [InlineData("DynamicUser")]

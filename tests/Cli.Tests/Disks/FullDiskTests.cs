@@ -48,10 +48,10 @@ public sealed class FullDiskTests : IDisposable
         (await Ww.RunAsync("queue", "sub", "t", "-n", "1", "--join", node.Address)).Succeeded();
         acknowledged--;
 
-        // This consumer has no room for its key.
+        // Consuming works even though the full disk has no space for this consumer's key.
         (await Ww.RunAsync("queue", "sub", "parts", "-n", "1", "--join", node.Address)).Succeeded();
 
-        // It has kept room for a start.
+        // The node has reserved enough disk space to restart.
         node.Kill();
         await node.StartAsync();
         Assert.Equal(acknowledged, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
@@ -108,7 +108,7 @@ public sealed class FullDiskTests : IDisposable
         var queue = await client.Session.Queues.OpenAsync("t", default, Limit);
         var (count, _) = await PublishUntilRefusedAsync(client.Session.Queues.Commands, queue.Id);
 
-        // Each takes two sectors of the segment.
+        // Each deletion takes two sectors of the log segment.
         for (var i = 0; i < 10_000; i++)
         {
             await client.Session.Keys.DeleteAsync("absent", cancellationToken: Limit);
@@ -294,7 +294,7 @@ public sealed class FullDiskTests : IDisposable
         var queue = await client.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("t", default, Limit);
         await disk.FillAsync(Limit);
 
-        // The node notices it when the log needs another segment.
+        // The node notices the full disk when the log needs another segment.
         for (var i = 0; i < 200 && (await groups.ListAsync(Limit))[1].Leader == full; i++)
         {
             Task publishing = queue.PublishAsync(new byte[1 << 20], default, Limit).AsTask();

@@ -41,7 +41,7 @@ public sealed class HungDiskTests : IDisposable
         using var node = new WwNode("a", disk.Path);
         await node.StartAsync();
         disk.Freeze();
-        // It may have been written, or may be written later.
+        // The outcome of this put is unknown: it may have been written, or may be written later.
         (await PutAsync(node, "1")).Refused(1, "its disk does not finish a write");
         disk.Thaw();
         (await PutAsync(node, "2")).Succeeded();

@@ -28,7 +28,9 @@ internal sealed class LoopDisk : IDisposable
 
     public string Path { get; }
 
-    /// <summary>Overwrites some bytes on the disk, and not in the cache of its files. Returns whether it has them.</summary>
+    /// <summary>
+    /// Overwrites the given bytes on the underlying disk, bypassing the page cache of its files. Returns whether they were found.
+    /// </summary>
     public bool Damage(ReadOnlySpan<byte> bytes)
     {
         var at = File.ReadAllBytes(_image).AsSpan().IndexOf(bytes);

@@ -121,7 +121,10 @@ public sealed class EarlierApiTests(EarlierApiCluster cluster) : ApiTests(cluste
         }
     }
 
-    /// <summary>Returns the newest record, and leaves what a node that dies would: the request's hash, status 0 and an intent.</summary>
+    /// <summary>
+    /// Returns the newest idempotency record, and replaces it with what a node leaves if it dies during a request: the request's hash,
+    /// status 0 and an intent.
+    /// </summary>
     private async Task<KeyValue> LoseResponseAsync(byte[] intent)
     {
         var (router, stop) = (Node.Running!.Services.Router, TestContext.Current.CancellationToken);

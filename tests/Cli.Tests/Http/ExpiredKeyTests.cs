@@ -4,7 +4,10 @@ using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Http;
 
-/// <summary>A raw value has no deadline beside it, so the grace period must not show it.</summary>
+/// <summary>
+/// After a long stop, expired keys are kept for a grace period. A raw value over HTTP does not show its expiry, so such a key must be
+/// reported as not found.
+/// </summary>
 public sealed class ExpiredKeyTests
 {
     [Fact]

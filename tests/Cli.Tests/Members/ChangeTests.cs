@@ -64,7 +64,7 @@ public sealed class ChangeTests(ServedNode served) : IClassFixture<ServedNode>
         (await RunAsync(node, $"blob rm {module} --dry-run")).Refused(1, "is the module of a detached program");
         await ServedNode.ExpectAsync(400, node, "POST /api/dry-run/blob/remove?id=x");
 
-        // What names its item needs no flag.
+        // A command that names the one item to remove needs no confirmation flag.
         foreach (var command in (string[])["kv rm a/key", "queue drop jobs 1", $"blob rm {blob}", $"crawl rm {crawl}"])
         {
             Assert.Empty((await RunAsync(node, command)).Succeeded().Error);

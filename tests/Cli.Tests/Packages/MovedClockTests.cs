@@ -4,7 +4,7 @@ using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Packages;
 
-/// <summary>What follows the clock of a test cluster. All times are hours, so nothing can pass by waiting.</summary>
+/// <summary>The features that follow a test cluster's clock. All durations are hours, so no test can pass through real waiting.</summary>
 public sealed class MovedClockTests : IAsyncLifetime
 {
     private static readonly TimeSpan s_hour = TimeSpan.FromHours(1);
@@ -92,7 +92,7 @@ public sealed class MovedClockTests : IAsyncLifetime
         Assert.Equal((1UL, 1UL), ((await kept.StatsAsync()).Ready, (await other.StatsAsync()).Ready));
         Assert.False((await kept.PublishAsync(s_job, PublishOptions.Keyed("once"))).IsAccepted);
 
-        // A queue may remember the key of a message for twice its time.
+        // A queue may remember the key of a message for up to twice the deduplication window.
         await _cluster.AdvanceAsync(2 * s_hour);
         Assert.Equal((0UL, 0UL), ((await kept.StatsAsync()).Ready, (await other.StatsAsync()).Ready));
         Assert.True((await kept.PublishAsync(s_job, PublishOptions.Keyed("once"))).IsAccepted);

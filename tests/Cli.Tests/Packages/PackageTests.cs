@@ -80,7 +80,7 @@ public sealed class PackageTests : IDisposable
             </configuration>
             """;
 
-    /// <summary>The only package of others that clients need, as restored for the build.</summary>
+    /// <summary>The path of BouncyCastle, the only third-party package that clients need, as restored for the build.</summary>
     private static string BouncyCastle()
     {
         var packages = Environment.GetEnvironmentVariable("NUGET_PACKAGES")

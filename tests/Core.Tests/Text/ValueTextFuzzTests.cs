@@ -67,7 +67,7 @@ public sealed class ValueTextFuzzTests
                 }
                 catch (ValueException failure)
                 {
-                    // It is the typed text that is refused, and not the written one.
+                    // The error must quote the input. Otherwise, it came from parsing the formatted value, which must always succeed.
                     Assert.Contains($"'{text}'", failure.Message, StringComparison.Ordinal);
                 }
             },

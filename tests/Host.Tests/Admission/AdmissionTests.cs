@@ -44,7 +44,7 @@ public sealed class AdmissionTests : IDisposable
         await stranger.TakePartAsync(20);
         await node.Session.Topics.PublishAsync("news", "end"u8.ToArray(), Limit);
 
-        // An open cluster also accepts its false records, before or after the end.
+        // An open cluster also delivers the stranger's message, either before or after the "end" message.
         var isOpen = how == "open";
         var heard = new HashSet<string>();
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Limit);
@@ -130,7 +130,7 @@ public sealed class AdmissionTests : IDisposable
         }
 
         Directory.Delete(Path.Combine(_cluster.Folder, "one", "log"), recursive: true);
-        // Otherwise, a folder without its log would found no cluster.
+        // Without this marker file, a node whose log is missing refuses to found a cluster.
         await File.WriteAllTextAsync(Path.Combine(_cluster.Folder, "one", "new"), "", Limit);
         await using var again = await _cluster.StartAsync("one");
         await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(again, file));
@@ -156,7 +156,7 @@ public sealed class AdmissionTests : IDisposable
         await using var other = await SettledAsync(two, file);
         await old.Session.FirstAsync(Query.All, Limit);
 
-        // The old authority cannot end its successor. Both nodes get new certificates, and stay members when the old key has ended.
+        // The old authority cannot revoke its successor. Both nodes get new certificates, and stay members after the old key is revoked.
         await Assert.ThrowsAnyAsync<WetwareException>(() =>
             old.Session.Members.RevokeAsync(MembershipCertificate.Revoke(_cluster.Authority, "ww", next.Peer), Limit)
         );

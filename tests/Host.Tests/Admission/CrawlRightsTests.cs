@@ -4,7 +4,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Tests.Admission;
 
-/// <summary>The right to crawl includes no other one.</summary>
+/// <summary>The right to crawl grants no other right.</summary>
 [Long]
 public sealed class CrawlRightsTests
 {

@@ -7,7 +7,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Admission;
 
-/// <summary>A client with few rights gets no further ones by a detour, and needs no further ones to survive its node.</summary>
+/// <summary>A client with few rights cannot gain more indirectly, and needs no more to fail over to another node.</summary>
 [Long]
 [Simulated]
 public sealed class DetourTests : IDisposable

@@ -7,7 +7,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Tests.Admission;
 
-/// <summary>What a client has received from the objects of its session, and has given to others, ends with its rights.</summary>
+/// <summary>
+/// Capabilities that a client obtained through its session and passed to others stop working when the client loses its rights.
+/// </summary>
 public sealed class PassedOnTests : IDisposable
 {
     private readonly ClosedCluster _cluster = new();
@@ -33,7 +35,7 @@ public sealed class PassedOnTests : IDisposable
         using var channel = request.Send(Limit);
         using var receiver = channel.Pipeline.Chan.NewRecver(Limit);
 
-        // The node itself is the one who finds them.
+        // The node's own session plays the third party that receives the capabilities.
         var anchor = held.Wire.Anchor;
         using var view = await PassOnAsync(node, anchor, "view", (await reversed).View.Capability);
         using var bytecode = await PassOnAsync(node, anchor, "cache", (await cache).Cache.Capability);
@@ -57,7 +59,7 @@ public sealed class PassedOnTests : IDisposable
         Assert.Equal((FailureReason.Denied, true), (ended.Reason, ended.Message.Contains("have changed", StringComparison.Ordinal)));
     }
 
-    /// <summary>Stores a capability of a client in an anchor, and returns it as another one finds it there.</summary>
+    /// <summary>Stores a capability of a client in an anchor, and returns it as another session loads it from there.</summary>
     private static async Task<Capability> PassOnAsync(WetwareNode node, Anchor.Client root, string name, Capability capability)
     {
         using var walk = root.Walk($"/{node.Peer}/{name}", Limit);

@@ -7,7 +7,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Tests.Admission;
 
-/// <summary>What a node can say to the consensus of the others.</summary>
+/// <summary>Which Raft messages and requests a node accepts from another node.</summary>
 public sealed class PeeringTests : IDisposable
 {
     private const ulong LaterTerm = 1_000;
@@ -32,7 +32,7 @@ public sealed class PeeringTests : IDisposable
         var status = (await node.Session.StatusAsync(Limit))[0];
         var own = MemberInfo.NodeOf(_key.Peer, 1);
 
-        // As a leader of a later term, the other would end the leadership of this node.
+        // If this message were accepted, its later term would depose this node as leader.
         await SayAsync(other.Consensus, own, status.Node, NodeId.None);
         Assert.Contains("cannot speak for member", await RefusalAsync(status.Node, status.Node), StringComparison.Ordinal);
         Assert.Contains("cannot speak for member", await RefusalAsync(own, status.Node), StringComparison.Ordinal);

@@ -70,7 +70,7 @@ public sealed class PolicyOpeningTests : IDisposable
             Assert.Subset(granted, cut?.Decide(listed.Peer, ["shop"]).Describe(ServiceNames.All).ToHashSet() ?? []);
         }
 
-        // The cuts before and after the line break that follows the last header.
+        // Only two truncations are accepted: just before and just after the line break that follows the last header.
         Assert.Equal(2, accepted);
     }
 

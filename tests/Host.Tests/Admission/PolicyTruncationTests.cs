@@ -65,7 +65,9 @@ public sealed class PolicyTruncationTests : IDisposable
         static (int, int)[] Without((int, int)[] all, int index) => [.. all[..index], .. all[(index + 1)..]];
     }
 
-    /// <summary>Each line is a way in which a cut widens rights. This also shows that the property above can fail.</summary>
+    /// <summary>
+    /// In each of these policies, a truncation grants more rights. This also shows that the property test above can fail.
+    /// </summary>
     [Theory]
     [InlineData("[peer.ONE]\nview = true\n[peer.TWO]\n")]
     [InlineData("[peer.ONE]\n[peer.TWO]\n[role.shop]\nqueues.publish = 'a/*'\nqueues.bytes-max = 100\n")]

@@ -105,7 +105,7 @@ public sealed class RememberedSecurityTests : IDisposable
         {
             var path = Path.Combine(closed.DataFolder, name);
             var bytes = await File.ReadAllBytesAsync(path, Limit);
-            // Another letter keeps the form of the file.
+            // Change one letter, so that the file stays well-formed.
             bytes[Array.FindIndex(bytes, bytes.Length / 2, static one => one is >= (byte)'b' and <= (byte)'y')] ^= 1;
             await File.WriteAllBytesAsync(path, bytes, Limit);
             Assert.Contains(Verifier.Verify(closed.DataFolder).Problems, line =>

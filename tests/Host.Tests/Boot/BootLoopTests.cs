@@ -158,7 +158,7 @@ public sealed class BootLoopTests : IDisposable
     [Fact]
     public void An_unknown_interface_is_reported_with_the_existing_ones()
     {
-        // An open socket sends nothing, even if the interface were accepted.
+        // Opening the socket sends nothing, so the test causes no traffic even if the interface is wrongly accepted.
         var failure = Assert.ThrowsAny<WetwareException>(() =>
             BootSocket.Open(Parse(Group.Replace("/lo", "/nosuch")), answers: false, network: new(), TimeProvider.System)
         );

@@ -3,7 +3,7 @@ using Wetware.Host.Consensus.Proposals;
 
 namespace Wetware.Host.Tests.Consensus;
 
-/// <summary>The requests that a leader with many commits saves, and that nothing waits long for it. Node 0 leads.</summary>
+/// <summary>A leader with many commits sends fewer requests, and no command waits long because of that. Node 0 leads.</summary>
 public sealed class BusyLeaderTests
 {
     private const int Commands = 40;

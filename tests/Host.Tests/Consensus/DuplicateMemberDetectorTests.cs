@@ -26,7 +26,7 @@ public class DuplicateMemberDetectorTests
         Assert.Empty(_runs.Doubles);
     }
 
-    /// <summary>Whichever this node hears first, no message of the later one counts once both are known.</summary>
+    /// <summary>Once both processes are known, all messages of the younger one are refused, whichever was heard first.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -41,7 +41,7 @@ public class DuplicateMemberDetectorTests
             _time.Advance(DuplicateMemberDetector.Silence / 10);
         }
 
-        // The older one may take over between two messages.
+        // The older process may take over between two messages.
         Assert.Equal(isOlderFirst ? 0 : 1, overlaps);
         Assert.Equal([s_younger], refused);
         Assert.True(IsUsed(s_older));

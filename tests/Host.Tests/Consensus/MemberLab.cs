@@ -17,7 +17,7 @@ namespace Wetware.Host.Tests.Consensus;
 
 /// <summary>
 /// Machines with Raft groups, which tick together without threads, so that a test can count their ticks and requests exactly. Only the
-/// first group changes its members. Whatever names no group refers to that one.
+/// first group changes its members. Methods without a group parameter refer to the first group.
 /// </summary>
 internal sealed class MemberLab
 {
@@ -157,7 +157,7 @@ internal sealed class MemberLab
         _written++;
         var payload = new byte[EntryHeader.Bytes + sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(EntryHeader.Bytes), 1);
-        // A leader that has just transferred its leadership drops it, so ask the next one.
+        // A leader that has just transferred its leadership drops the command, so propose it again to the next leader.
         for (var ticks = 0; !HasLeader() || Leader.State.Digest < _written; ticks++)
         {
             Assert.True(ticks < TicksMax, $"nothing is committed any more\n{Describe()}");

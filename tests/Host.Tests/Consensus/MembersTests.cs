@@ -17,7 +17,7 @@ public class MembersTests
         for (var size = 2; size <= 7; size++)
         {
             lab.Start();
-            // Two nodes are two voters. With more nodes, an even one is a learner.
+            // Two nodes are both voters. A larger cluster keeps the number of voters odd, so with an even size one node is a learner.
             var voters = size == 2 ? 2 : size - ((size + 1) % 2);
             lab.Until(() => lab.Voters.Count == voters && lab.Voters.Count + lab.Learners.Count == size, $"{voters} voters of {size}");
             lab.Write();
@@ -123,7 +123,7 @@ public class MembersTests
     public void A_machine_with_an_empty_disk_replaces_its_former_member(bool hasIdentity)
     {
         var lab = MemberLab.Grown(3);
-        // Twice: a cluster that kept dead voters would have lost its majority now.
+        // Replace two machines. A cluster that kept its dead voters would lose its majority at the second one.
         for (var i = 0; i < 2; i++)
         {
             var lost = lab.Voters.First(voter => voter != lab.Leader.Id);

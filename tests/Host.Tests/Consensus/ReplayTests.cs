@@ -201,7 +201,7 @@ public sealed class ReplayTests : IMessageTransport
             yield return Encode(QueueCommand.Transact(QueueOperation.Put(Key(i), new byte[100_000])));
         }
 
-        // Their leaves are released at once, but the changes for watchers stay.
+        // Deleting the keys frees their index leaves at once, but the history of changes for watchers stays in memory.
         foreach (var i in Enumerable.Range(0, keys).Where(i => i % 200 != 0))
         {
             yield return Encode(QueueCommand.Transact(QueueOperation.Delete(Key(i))));

@@ -64,7 +64,7 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
                 : (object)wetware.Services.AddQueueConsumer<Ignorer>("parcels", new() { CreateWith = options })
         );
 
-        // The later ones come from the cache.
+        // Open the queue often enough that the later calls are served from the cache.
         for (var i = 0; i < 2 * OpenedQueues.LookupsMin; i++)
         {
             Assert.Equal(options, (await _copies.Queues.OpenAsync("parcels", default, Stop)).Options);

@@ -49,7 +49,7 @@ public sealed class JsonMachineTests
                 (Encoding.UTF8.GetString(lease.Payload.Span), lease.Priority, lease.Headers["a"])
             );
 
-            // The second one waits for the first of its group.
+            // The second message waits for the first message of its group.
             Assert.Equal(1UL, (await lease.Queue.StatsAsync(Stop)).Leased);
             await lease.AckAsync(Stop);
             break;
@@ -85,7 +85,7 @@ public sealed class JsonMachineTests
         Assert.NotEqual(digest, DigestOf<Shelves>("""{"Counts":{"tea":2,"é":1}}"""));
         Assert.NotEqual(digest, DigestOf<Shelves>("""{"Counts":{"tea":1}}"""));
 
-        // Snapshots store it.
+        // Snapshots store the digest, so its value must never change.
         Assert.Equal(0xeb26f3e91db3727UL, digest);
 
         static ulong? DigestOf<TState>(string json)

@@ -33,7 +33,7 @@ public sealed class SingletonCanaryTests : IAsyncDisposable
         await Eventually.TrueAsync(() => _runs.Current == typeof(Earlier));
         Assert.InRange(_runs.Count, 2, 6);
 
-        // The cause may have been outside the build.
+        // The failure may have had a cause outside the build, so the new build is tried again later.
         _runs.IsLaterBroken = false;
         await Task.Delay(TimeSpan.FromMinutes(5), Stop);
         await UntilAsync(first, HealthStatus.Healthy);

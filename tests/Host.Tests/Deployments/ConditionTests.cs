@@ -41,7 +41,7 @@ public sealed class ConditionTests
 
         Assert.False(gate.Judge([fault]).IsReady);
         gate.Compare([fault], [s_other with { Conditions = [fault with { Replica = s_other.Node }] }]);
-        // The first copy with a fix does not take the others out.
+        // When the first instance with a fix appears, the instances that still have the fault do not become unready at once.
         for (var survey = 0; survey <= ReadinessGate.SurveysMin; survey++)
         {
             Assert.True(gate.Judge([fault]).IsReady);

@@ -89,7 +89,7 @@ public sealed class ReadinessTests : IAsyncDisposable
             && risk.Message.Contains("only working replica", StringComparison.Ordinal)
         );
 
-        // Without the last working replica, all share the fault.
+        // Once the last working replica stops, all remaining instances have the same fault, so they count as degraded but ready.
         await _copies.StopAsync(0);
         await _copies.UntilAsync(async () => await _copies.HealthAsync(1) == HealthStatus.Degraded && _copies[2].IsReady);
         Assert.True(Has(1, ConditionKind.MachineStopped));

@@ -41,7 +41,7 @@ public class RedisComparisonTests(QueueNode fixture) : IClassFixture<QueueNode>
             Assert.Equal((step, await ResultAsync(operation, theirs)), (step, await ResultAsync(operation, ours)));
             if (await redis.HashGetAsync(key, ["absexp", "sldexp"]) is var times && times[0] == -1 && times[1] == -1)
             {
-                // The one known difference: there, an entry without an expiration inherits that of the entry that it replaces.
+                // The one known difference: in the Redis cache, an entry without an expiration inherits that of the entry that it replaces.
                 await redis.KeyPersistAsync(key);
             }
 

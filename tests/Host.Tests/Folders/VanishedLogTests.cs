@@ -75,7 +75,7 @@ public sealed class VanishedLogTests : IDisposable
     {
         await RunAsync(Options);
         var older = Directory.GetFiles(Log, "*.log").Min(StringComparer.Ordinal)!;
-        // Unlike a node, this does not move the entries out of the older segment.
+        // Open only the store. Unlike a full node, it does not move the entries out of the older segment.
         using (var key = Wetware.Client.Identity.IdentityFile.Load(Path.Combine(Options.DataFolder, "identity.pem")))
         {
             Host.Consensus.ConsensusStore.Open(Log, key.Peer, Options.Namespace, NullLogger.Instance).Dispose();

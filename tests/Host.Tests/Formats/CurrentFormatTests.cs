@@ -17,7 +17,7 @@ public class CurrentFormatTests
         Assert.True(missing.Length == 0, $"format {string.Join(", ", missing)} has no fixture; run tests/Formats/record PATH/TO/ww");
     }
 
-    /// <summary>A fixture has one node, and so neither.</summary>
+    /// <summary>The recorded fixtures have a single node, so they contain neither a recovered group nor a spare.</summary>
     [Fact]
     public void The_stored_place_of_a_recovered_group_with_a_spare_is_read()
     {

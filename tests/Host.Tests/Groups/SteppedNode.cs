@@ -10,7 +10,7 @@ internal sealed class SteppedNode(IGroupRouter world, Func<IGroupRouter, Task> w
 
     public void Step(bool isLost)
     {
-        // Without a context, the work continues on this thread.
+        // Without a synchronization context, the work continues on this thread.
         SynchronizationContext.SetSynchronizationContext(null);
         if (_asked.Count == 0)
         {

@@ -104,7 +104,7 @@ public sealed class HostedLifecycleTests : IDisposable
         await put;
         await UntilAsync(host, HealthStatus.Healthy);
 
-        // Of two voters, one is no quorum.
+        // With two voters, the loss of either one loses the quorum.
         await (isNode ? host.Services.GetRequiredService<WetwareNode>().UntilVotersAsync(2) : Task.CompletedTask);
 
         await first.StopAsync(Limit);

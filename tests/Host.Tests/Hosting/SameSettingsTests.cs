@@ -10,7 +10,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Tests.Hosting;
 
-/// <summary>Copies with the same configuration found one cluster, and a mistake in it founds no second one in silence.</summary>
+/// <summary>
+/// Instances with the same configuration create one cluster. A mistake in the configuration never silently creates a second cluster.
+/// </summary>
 [Simulated]
 public sealed class SameSettingsTests : IDisposable
 {

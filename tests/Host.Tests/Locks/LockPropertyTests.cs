@@ -59,14 +59,14 @@ public class LockPropertyTests
                     break;
             }
 
-            // Waiters advance on other threads. So the holders are read second: a grant can only add to them.
+            // Waiters are granted the lock on other threads. So read the grants before the holders: a grant in between only adds a holder.
             await Task.Yield();
             var granted = await Task.WhenAll(all.Where(static one => one.IsCompletedSuccessfully).ToArray());
             var holders = await judge.GetHoldersAsync("job", stop.Token);
             Assert.InRange(holders.Count, 0, permits);
             Assert.All(granted.Where(static one => one.IsHeld), one => Assert.Contains(one.Lease, holders));
             Assert.Distinct(granted.Select(static one => one.FencingToken));
-            // In fencing order: only the last holders before a token can still be there.
+            // Grants follow the order of fencing tokens: at most permits - 1 current holders have a lower token than any grant.
             Assert.All(granted, one => Assert.InRange(holders.Count(other => other.FencingToken < one.FencingToken), 0, permits - 1));
         }
 

@@ -6,7 +6,7 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Locks;
 
-/// <summary>Locks with more waiters than each of them reads.</summary>
+/// <summary>Locks with so many waiters that each waiter reads only a part of the queue.</summary>
 public class LockQueueTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

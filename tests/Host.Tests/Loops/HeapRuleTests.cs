@@ -40,7 +40,7 @@ public sealed class HeapRuleTests
     [Fact]
     public void What_a_connection_held_is_garbage_after_its_end()
     {
-        // It was alive at the last collection.
+        // The connection's memory was still live at the last collection.
         _heap = _heap with { Live = 80 * Megabyte, Used = 80 * Megabyte };
         Assert.Equal(HeapWork.None, Look());
         _heap = _heap with { Released = 60 * Megabyte };
@@ -67,14 +67,14 @@ public sealed class HeapRuleTests
         _heap = _heap with { Committed = 60 * Megabyte };
         for (var i = 0; i < 2 * HeapRule.QuietLooks; i++)
         {
-            // As much as a busy node allocates between two looks, all of which is collected.
+            // As much as a busy node allocates between two checks of the heap, all of which is collected.
             Assert.Equal(HeapWork.None, Allocate(8 * Megabyte));
             _heap = _heap with { Used = _heap.Live };
         }
 
         var works = Enumerable.Range(0, 100).Select(_ => Look()).ToArray();
         Assert.Equal(HeapRule.QuietLooks - 1, Array.IndexOf(works, HeapWork.Compact));
-        // Even if it has not helped.
+        // The heap is compacted only once, even if that has freed nothing.
         Assert.Single(works, HeapWork.Compact);
     }
 

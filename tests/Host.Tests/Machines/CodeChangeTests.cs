@@ -57,7 +57,7 @@ public sealed class CodeChangeTests : ShopCluster
         await Session.Upgrade.FinalizeAsync(Limit);
         Assert.Equal(3, await new Shop().At(Session).ExecuteAsync(new Buy(0), "key", Limit));
 
-        // Level 4 soon replaces them by a snapshot.
+        // At cluster level 4, a snapshot soon replaces the entries that the stricter build cannot read.
         await Session.BackUpAsync(BackupFile);
         Assert.Equal(3, Testing.BackupReplay.Run(BackupFile, new Shop { RequiresCount = true }.Registration).Loaded);
     }

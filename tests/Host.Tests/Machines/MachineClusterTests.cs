@@ -61,7 +61,7 @@ public sealed class MachineClusterTests : IAsyncDisposable
         Assert.Equal("302", await _cluster[2].Session.DoAsync("add 1"));
         Assert.Equal(published, await client.Session.MessagesAsync("events", published.Count));
 
-        // Which check finds another digest depends on whether its snapshot has the state, or only entries.
+        // Which check detects the wrong digest depends on whether the node's snapshot contains the machine's state or only log entries.
         await _cluster.StopAsync(2);
         await _cluster.StartAsync(2, _cluster.Options(2).Hosting(Drifting, version: 2));
         await client.Session.UntilAsync(static machine =>

@@ -46,7 +46,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
         await patience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
 
-        // The size of a job is only declared.
+        // The job only declares its size, so it fills the backlog without allocating that memory.
         var runner = (MachineRunner)Slot.State!;
         var job = runner.CallAsync(static core => core.Commands, (int)Host.Services.Machines.Runner.Limits.BacklogBytesMax);
         Assert.True(runner.IsBacklogged);
@@ -66,7 +66,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
             )
         )
         {
-            // Neither its session nor its command is proposed.
+            // Neither this client's request for a session nor its command is proposed to the log.
             var refused = await Assert.ThrowsAnyAsync<WetwareException>(() => impatient.Session.DoAsync("add 1000"));
             Assert.Equal(FailureReason.Unavailable, refused.Reason);
         }
@@ -128,7 +128,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
         await Session.DoAsync("add 10");
         for (var i = 0; i < 3; i++)
         {
-            // They are rejected, and make the log longer than one read.
+            // These commands are rejected, but still make the log too long for a single read.
             await Assert.ThrowsAsync<WetwareException>(() => Session.DoAsync(new('x', MachineLimits.CommandBytesMax / 2)));
         }
 

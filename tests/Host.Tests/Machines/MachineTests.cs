@@ -40,7 +40,7 @@ public sealed class MachineTests : IAsyncDisposable
         var replies = await Task.WhenAll(Enumerable.Range(0, 3_000).Select(_ => Session.DoAsync("add 1")));
         Assert.Equal(Enumerable.Range(1, 3_000), replies.Select(static reply => int.Parse(reply, CultureInfo.InvariantCulture)).Order());
 
-        // These replies do not fit in that of one entry.
+        // Together, these replies exceed the reply limit of one log entry.
         var large = await Task.WhenAll(Enumerable.Range(0, 12).Select(i => Session.DoAsync($"reply {MachineLimits.ReplyBytesMax - i}")));
         Assert.Equal(Enumerable.Range(0, 12), large.Select(static reply => MachineLimits.ReplyBytesMax - reply.Length));
 

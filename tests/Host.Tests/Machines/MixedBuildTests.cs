@@ -66,7 +66,7 @@ public sealed class MixedBuildTests : ShopCluster
         await DeployAsync(new Shop { DoubledSeat = 3 });
         Assert.Equal(ConditionKind.MachineDiverged, (await CheckedAsync()).Condition);
 
-        // Its calls go to the others, and its snapshots keep the entries.
+        // The diverged node forwards calls to the other replicas, and its snapshots keep the log entries.
         await SellAsync(150);
         Assert.Equal(155, await SoldAsync());
         Assert.Null((await CheckedAsync(1)).Condition);

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 namespace Wetware.Host.Tests.Membership;
 
 /// <summary>
-/// Stands before a node, which advertises the tap's address instead of its own: passes on what comes, and keeps a copy.
+/// A proxy in front of a node, which advertises the proxy's address instead of its own. It forwards all traffic and records a copy.
 /// </summary>
 internal sealed class Tap : IAsyncDisposable
 {

@@ -16,7 +16,7 @@ namespace Wetware.Host.Tests.Processes;
 [Collection(nameof(QuotaTests))]
 public abstract class GuestSessionTests : IAsyncDisposable
 {
-    // So a fork bomb needs two batches of kills.
+    // Above the size of one batch of kills, so that stopping a fork bomb takes two batches.
     private const int SessionMax = Wetware.Host.Services.Processes.Limits.KillsMax + 6;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
@@ -228,7 +228,7 @@ public abstract class GuestSessionTests : IAsyncDisposable
             new ProcessRequest("publish") { Session = Session(wire => wire.SetPubSub(router)), Grant = [ServiceNames.PubSub] },
             Limit
         );
-        // The amount for one second may be sent at once. The next one takes a second.
+        // One second's allowance of messages may be sent at once. The next allowance comes a second later.
         await clock.NextTimerAsync();
         Assert.Equal(PerSecond, Volatile.Read(ref published));
         clock.Advance(TimeSpan.FromSeconds(1));

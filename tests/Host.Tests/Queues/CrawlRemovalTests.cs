@@ -130,7 +130,7 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
 
     private sealed class Direct(Queue.QueueMachine machine) : IGroupRouter
     {
-        /// <summary>Commands that do less for a full disk are refused.</summary>
+        /// <summary>Simulates a full disk: commands whose <c>SpaceEffect</c> is below this value are refused.</summary>
         public SpaceEffect EffectMin { get; set; }
 
         public TimeProvider Time => TimeProvider.System;

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Queues;
 
-/// <summary>What is refused for its size names the limit, wherever it is noticed.</summary>
+/// <summary>An error about an oversized request names the limit, whichever component refuses the request.</summary>
 public sealed class LimitNameTests(QueueNode shared) : IClassFixture<QueueNode>
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

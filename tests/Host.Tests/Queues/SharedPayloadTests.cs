@@ -221,7 +221,7 @@ public sealed class SharedPayloadTests : IDisposable
         _log.Snapshots.Prune(group);
     }
 
-    /// <summary>Writes a file when the machine asks for it, and lets the machine ask in vain at times.</summary>
+    /// <summary>Writes a file only when the machine polls for the result, and sometimes reports that the write has not finished.</summary>
     private sealed class LateFiles(WriteAheadLog log) : IPayloadFiles
     {
         private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes)> _waiting = new();

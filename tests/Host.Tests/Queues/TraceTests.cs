@@ -30,7 +30,7 @@ public class TraceTests(QueueNode fixture) : IClassFixture<QueueNode>
         };
         var request = await PublishAsync(queue, 1, options);
 
-        // A repeat in another trace is the same request.
+        // A retry from another trace still counts as the same request.
         await PublishAsync(queue, 1, options);
         Activity? span = null;
         string? own = null;

@@ -42,7 +42,7 @@ internal sealed class TestSimulator(CancellationToken stop) : IDisposable
         _turn.Dispose();
     }
 
-    /// <summary>In the worker.</summary>
+    /// <summary>Runs in the simulator's worker process.</summary>
     private static async Task InvokeAsync(SimulatedCluster cluster)
     {
         Kernel.Current.Network.AllowsClosedPorts = true;

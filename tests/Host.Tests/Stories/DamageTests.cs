@@ -224,7 +224,7 @@ public sealed class DamageTests
         await cluster.StartAsync(0);
         await FillAsync(cluster, 0);
         await cluster.StopAsync(0);
-        // It shares a checksum with the list of members.
+        // The damaged payload is covered by the same checksum as the list of members.
         Flip(Snapshot(cluster, 0), Payload(0));
         await cluster.StartAsync(0);
         await cluster.UntilAsync(0, static status => status.IsReady);

@@ -8,7 +8,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Stories;
 
-/// <summary>What a running client holds when its cluster is restored never reaches another object, and never goes quiet.</summary>
+/// <summary>After a restore, the handles of a running client never refer to a different object, and never stall silently.</summary>
 [Long]
 [Simulated]
 public sealed class RestoreTests : IAsyncLifetime
@@ -71,7 +71,7 @@ public sealed class RestoreTests : IAsyncLifetime
         var transaction = Old.Queues.Transaction().Publish(payments, Bytes("b"));
         await ChangeAsync(change);
 
-        // Without gaps, these take the numbers of the lost queues.
+        // If the restore did not skip a range of queue ids, these new queues would get the ids of the lost queues.
         MessageQueue[] decoys = [await OpenAsync("first"), await OpenAsync("mails"), await OpenAsync("more"), await OpenAsync("most")];
         await Node.Queues.OpenAsync("other", new() { AttemptsMax = 1 }, Limit);
         await FailsAsync(FailureReason.NotFound, () => payments.PublishAsync(Bytes("wrong"), default, Limit).AsTask());
@@ -181,7 +181,10 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal("after", Text(lease.Payload));
     }
 
-    /// <summary>The gaps protect what cannot notice incarnations: stored revisions, typed ids, and clients of earlier releases.</summary>
+    /// <summary>
+    /// A restore skips a range of numbers. That protects whatever cannot detect a restore: stored revisions, typed ids, and clients of
+    /// earlier releases.
+    /// </summary>
     [Fact]
     public async Task Numbers_from_after_the_backup_name_nothing_in_any_restore_of_it()
     {

@@ -88,7 +88,7 @@ public class ViewTests
         }
 
         blocking.Go.SetResult();
-        // Only the walk still held it.
+        // The walk held the last reference to the handler, so the handler's release shows that the walk has ended.
         await blocking.Released.Task.WaitAsync(s_patience, TestContext.Current.CancellationToken);
         Assert.InRange(blocking.Received, 1, Peers / 2);
     }

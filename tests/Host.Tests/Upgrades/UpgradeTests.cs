@@ -58,7 +58,7 @@ public sealed class UpgradeTests
         var mixed = await Assert.ThrowsAnyAsync<WetwareException>(() => upgrade.FinalizeAsync(Limit));
         Assert.Contains($"member {last} runs Wetware 0.1.9, which supports levels up to 1", mixed.Message, StringComparison.Ordinal);
 
-        // The refusal has marked no folder.
+        // The refused finalization has raised the level of no data folder, so the old release still starts.
         await RestartAsync(2, s_old);
         await RestartAsync(2, Release.Current);
         await cluster.StopAsync(0);

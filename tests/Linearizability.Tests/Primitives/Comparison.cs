@@ -14,7 +14,7 @@ internal static class Comparison
 
     private const int Steps = 10;
 
-    /// <summary>The schedules that show whether a program has several transcripts, and those that then find all of them.</summary>
+    /// <summary>The number of schedules that detect several transcripts. <c>SchedulesMax</c> schedules then find them all.</summary>
     private const int SchedulesMin = 16;
     private const int SchedulesMax = 300;
 

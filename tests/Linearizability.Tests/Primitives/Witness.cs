@@ -8,7 +8,7 @@ namespace Wetware.Linearizability.Tests.Primitives;
 /// </summary>
 internal sealed class Witness(string primitive, Step[] program, string[] transcript)
 {
-    /// <summary>The orders that one search tries.</summary>
+    /// <summary>The maximum number of orders that one search tries.</summary>
     private const int OrdersMax = 2_000;
 
     /// <summary>How long the first search waits for a step. Most wrong orders show a wrong result at once, but some only block.</summary>

@@ -75,7 +75,7 @@ internal sealed class RingBuffer(bool isBroken) : IContainer
     }
 }
 
-/// <summary>Gives up its lock while it grows beyond 32 items.</summary>
+/// <summary>The broken variant releases its lock while it grows beyond 32 items.</summary>
 internal sealed class GrowingQueue(bool isBroken) : IContainer
 {
     private readonly Lock _gate = new();
@@ -114,7 +114,7 @@ internal sealed class GrowingQueue(bool isBroken) : IContainer
     }
 }
 
-/// <summary>Wakes a taker only for the first item.</summary>
+/// <summary>The broken variant wakes a waiting consumer only for the first item.</summary>
 internal sealed class MonitorQueue(bool isBroken) : IContainer
 {
     private readonly Queue<int> _items = new();
@@ -145,7 +145,7 @@ internal sealed class MonitorQueue(bool isBroken) : IContainer
     }
 }
 
-/// <summary>Spins on a count that it has read only once.</summary>
+/// <summary>The broken variant spins on a count that it has read only once.</summary>
 internal sealed class SpinningQueue(bool isBroken) : IContainer
 {
     private readonly ConcurrentQueue<int> _items = new();
@@ -160,7 +160,7 @@ internal sealed class SpinningQueue(bool isBroken) : IContainer
     }
 }
 
-/// <summary>Takes the promise of an item for the item.</summary>
+/// <summary>The broken variant assumes that an item is still there after the channel has signalled it.</summary>
 internal sealed class ChannelQueue(bool isBroken) : IContainer
 {
     private readonly Channel<int> _items = Channel.CreateBounded<int>(1000);

@@ -100,7 +100,7 @@ internal static class SharedObjects
             ["matches"] = () => Twice(new Regex("a", RegexOptions.None, TimeSpan.FromHours(1)).Matches("aa"), matches => _ = matches[1]),
         };
 
-    /// <summary>No pair needs one.</summary>
+    /// <summary>None of these pairs needs a lock.</summary>
     public static Dictionary<string, Func<(Action, Action)>> Safe() =>
         new()
         {

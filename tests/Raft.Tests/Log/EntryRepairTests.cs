@@ -66,7 +66,7 @@ public sealed class EntryRepairTests
 
     private WriteAheadLog OpenDamaged(ulong commit, bool writesStateFile = false)
     {
-        // Each start begins a segment. The deletion of this empty one writes the state file.
+        // Each start begins a new segment. When this empty segment is deleted later, the log writes its state file.
         WriteAheadLog.Open(_disk, Logs.Small).Dispose();
         ulong lost;
         using (var log = WriteAheadLog.Open(_disk, Logs.Small))

@@ -13,7 +13,8 @@ internal sealed class SpecScript : IDisposable
     private readonly CompileOptions _options;
     private readonly IEngine _engine;
 
-    // Off the managed engine: the instances that others may have changed through a link or a reference, which the interface lacks.
+    // For engines other than the managed one: instances whose state may be wrong, because the engine interface cannot express a link or a
+    // reference that would have changed them.
     private readonly HashSet<IInstance> _linked = [];
     private IInstance? _current;
 
@@ -91,7 +92,7 @@ internal sealed class SpecScript : IDisposable
         _store.Dispose();
     }
 
-    /// <summary>Only the managed engine uses the words and the classes of faults of the suite.</summary>
+    /// <summary>Only the managed engine reports the suite's exact error messages and kinds of failure.</summary>
     private string? Expect<T>(Action action, Func<T, bool>? holds = null)
         where T : Exception
     {
