@@ -18,6 +18,9 @@ internal sealed class PartFiles(IFileSystem files)
     private readonly Lock _names = new();
     private bool _isClosed;
 
+    // The segments to which maps referred at the start, but which had no file. Only Load changes this set.
+    private readonly HashSet<ulong> _missing = [];
+
     public SegmentUses Segments { get; } = new();
 
     /// <summary>The numbers of the parts that have a data file or a map among the given file names.</summary>
@@ -55,6 +58,10 @@ internal sealed class PartFiles(IFileSystem files)
                 if (!isNeeded || !Segments.TryAdd(used[number], segment))
                 {
                     garbage.Add(name);
+                }
+                else if (!all.Contains(FileNames.Segment(segment)) && !all.Contains(FileNames.Retained(segment)))
+                {
+                    _missing.Add(segment);
                 }
             }
         }
@@ -188,7 +195,13 @@ internal sealed class PartFiles(IFileSystem files)
 
     /// <summary>Names the files of a part in a message.</summary>
     public string Describe(ulong part) =>
-        Segments.Find(part) is { Segment: > 0 } place ? $"{NameOf(place)} or {FileNames.Map(part, place.Segment)}" : FileNames.Part(part);
+        Segments.Find(part) switch
+        {
+            { Segment: 0 } => FileNames.Part(part),
+            // The log does not open without one of its own segments, so a missing one was retained.
+            var place when _missing.Contains(place.Segment) => FileNames.Retained(place.Segment),
+            var place => $"{NameOf(place)} or {FileNames.Map(part, place.Segment)}",
+        };
 
     /// <exception cref="IOException">The log is closed.</exception>
     public IFile Create(string name)

@@ -5,6 +5,7 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Control.State;
 using Wetware.Host.Platform.Loops;
+using Wetware.Host.Platform.Net;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Services.Queues.Local;
@@ -44,6 +45,9 @@ internal sealed class DamageRepair : IAsyncDisposable
     private readonly PayloadFetcher _fetcher;
     private readonly EntryFetcher _entries;
     private readonly BackgroundJob _job;
+
+    /// <summary>A scan over a lost segment repairs thousands of payloads, one at a time. The metric counts all of them.</summary>
+    private readonly LogThrottle _repairLines;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The groups that need a new snapshot, with their last damaged entry if they have one.</summary>
@@ -60,6 +64,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         _router = router;
         _fetcher = fetcher;
         _logger = logger;
+        _repairLines = new(LoggedMax, secondsEach: 1, _loop.Time);
         _entries = new(_loop, _log, router, logger);
         _job = new BackgroundJob("the repair of damaged files", TimeSpan.FromSeconds(3), RunRoundAsync, _loop.Jobs);
         Parts.Damaged = _ => _job.Wake();
@@ -270,7 +275,13 @@ internal sealed class DamageRepair : IAsyncDisposable
     private void Repaired(ReplicaQueues replica, List<DamagedPayload> repaired)
     {
         Metrics.Repaired.Add(repaired.Count);
-        Log.PayloadsRepaired(_logger, repaired.Count == 1 ? repaired[0].Name : $"{repaired[0].Name} and {repaired.Count - 1} more");
+        var omitted = 0;
+        if (repaired.Count > 1 || _repairLines.TryTake(out omitted))
+        {
+            var more = repaired.Count - 1 + omitted;
+            Log.PayloadsRepaired(_logger, more == 0 ? repaired[0].Name : $"{repaired[0].Name} and {more} more");
+        }
+
         _outdated.TryAdd(replica.Group.Id, s_noEntry);
     }
 
@@ -358,10 +369,11 @@ internal sealed class DamageRepair : IAsyncDisposable
 
     private void Tell(IReadOnlyList<DamagedFile> files)
     {
-        foreach (var file in files.Where(file => !_loggedFiles.Contains(file.Name)))
+        // All parts in a missing segment have the same reason.
+        foreach (var alike in files.Where(file => !_loggedFiles.Contains(file.Name)).CountBy(static file => file.Reason))
         {
-            Metrics.Found.Add(1);
-            Log.Damaged(_logger, file.Reason);
+            Metrics.Found.Add(alike.Value);
+            Log.Damaged(_logger, alike.Key);
         }
 
         _loggedFiles = [.. files.Select(static file => file.Name)];
