@@ -4,7 +4,7 @@ namespace Wetware.Client.Hosting;
 public interface IQueueHandler
 {
     /// <summary>Handles a message. It is acked when this returns, and nacked with a backoff when this throws.</summary>
-    /// <param name="message">Valid until this method returns.</param>
+    /// <param name="message">Valid until the returned task has completed.</param>
     /// <param name="cancellationToken">Cancelled when the lease is lost, or the drain at shutdown times out.</param>
     ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken);
 }

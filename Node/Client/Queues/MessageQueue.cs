@@ -79,8 +79,8 @@ public sealed class MessageQueue : IMessageQueue
     /// <summary>Whether this handle was opened from the cache, and not used since.</summary>
     internal bool IsUnconfirmed => _unconfirmed is { IsDeleted: false };
 
-    /// <summary>Publishes a message. After this method has returned, the message survives the loss of a minority of the nodes.</summary>
-    /// <param name="payload">At most 8 MiB. Must not change until this method returns.</param>
+    /// <summary>Publishes a message. Once the task has completed, the message survives the loss of a minority of the nodes.</summary>
+    /// <param name="payload">At most 8 MiB. Must not change until the returned task has completed.</param>
     /// <param name="options">Its key, delay, time to live, priority and headers.</param>
     /// <param name="cancellationToken">Stops waiting. The message may have been published.</param>
     /// <exception cref="WetwareException">
@@ -126,7 +126,10 @@ public sealed class MessageQueue : IMessageQueue
     }
 
     /// <summary>Publishes several messages in their order, with one command. Either all are published or none.</summary>
-    /// <param name="payloads">At most 8,192, with 8 MiB in all. They must not change until the task ends.</param>
+    /// <param name="payloads">
+    /// At most 8,192. With their headers and encoding, they must fit into one command of 9 MiB. They must not change until the returned
+    /// task has completed.
+    /// </param>
     /// <param name="results">
     /// Receives the result of each message, which can then be <see cref="PublishOutcome.LimitReached"/>; empty if they are not needed.
     /// </param>

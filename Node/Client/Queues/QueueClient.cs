@@ -357,7 +357,7 @@ public sealed class QueueClient : IQueueClient
                 select new MessageQueue(Commands, commands, queue.Name, queue.Id, queue.Options);
             return left.Take(PartitionedQueue.PartitionsMax).ToArray() is [_, ..] some
                 ? new(new(Commands), name, some)
-                : throw QueueFailures.Explain(QueueStatus.QueueUnknown, name);
+                : throw QueueFailures.NoSuchName(name);
         }
     }
 

@@ -17,8 +17,8 @@ public sealed class ReplicatedLog
     /// <summary>The queue with the entries, for transactions and for readers whose position the cluster remembers.</summary>
     public MessageQueue Queue { get; }
 
-    /// <summary>Appends an entry exactly once. After this method has returned, it survives the loss of a minority of the nodes.</summary>
-    /// <param name="entry">At most 8 MiB. Must not change until this method returns.</param>
+    /// <summary>Appends an entry exactly once. Once the task has completed, it survives the loss of a minority of the nodes.</summary>
+    /// <param name="entry">At most 8 MiB. Must not change until the returned task has completed.</param>
     /// <param name="expectedOffset">Append only if the entry gets this offset; null for no condition.</param>
     /// <param name="cancellationToken">Stops waiting. The entry may have been appended.</param>
     /// <returns>Its offset.</returns>
@@ -41,7 +41,7 @@ public sealed class ReplicatedLog
     ) => SendAsync(entry, batch: null, expectedOffset, cancellationToken);
 
     /// <summary>Appends all entries at consecutive offsets, or none.</summary>
-    /// <param name="entries">At least one, within the limits of a transaction. They must not change until this method returns.</param>
+    /// <param name="entries">At least one, within the limits of a transaction. They must not change until the returned task has completed.</param>
     /// <param name="expectedOffset">Append only if the first entry gets this offset; null for no condition.</param>
     /// <param name="cancellationToken">Stops waiting. The entries may have been appended.</param>
     /// <returns>The offset of the first one.</returns>

@@ -5,7 +5,7 @@ namespace Wetware.Protocol.Queues;
 /// <param name="State">The state.</param>
 /// <param name="Attempts">The number of attempts so far.</param>
 /// <param name="Payload">The message.</param>
-/// <param name="Headers">Its encoded headers; empty for none.</param>
+/// <param name="Headers">Its encoded headers, which <c>HeaderCodec.Decode</c> turns into a dictionary; empty for none.</param>
 /// <param name="Priority">Its priority.</param>
 public readonly record struct ScannedMessage(
     ulong Offset,

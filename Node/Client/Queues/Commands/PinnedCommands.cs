@@ -221,8 +221,7 @@ internal sealed class PinnedCommands : IQueueCommands
     /// <summary>Finds a queue by its name, in any placement group.</summary>
     /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
     public async Task<QueueInfo> DescribeAsync(string name, CancellationToken cancellationToken) =>
-        await TryDescribeAsync(name, cancellationToken).ConfigureAwait(false)
-        ?? throw QueueFailures.Explain(QueueStatus.QueueUnknown, name);
+        await TryDescribeAsync(name, cancellationToken).ConfigureAwait(false) ?? throw QueueFailures.NoSuchName(name);
 
     /// <summary>Finds a queue by its name, in any placement group; null if there is no such queue.</summary>
     public async Task<QueueInfo?> TryDescribeAsync(string name, CancellationToken cancellationToken)

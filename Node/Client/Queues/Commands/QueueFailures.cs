@@ -88,7 +88,7 @@ internal static class QueueFailures
     /// <exception cref="WetwareException">It exceeds the limit.</exception>
     public static ulong LongMilliseconds(TimeSpan time, string what)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        RequireNotNegative(time, what);
         var milliseconds = (long)Math.Ceiling(time.TotalMilliseconds);
         PeerText.Require(what, milliseconds, ExceededLimit.Of((long)QueueLimits.TimeToLiveMillisecondsMax));
         return (ulong)milliseconds;
@@ -112,7 +112,7 @@ internal static class QueueFailures
     /// <exception cref="WetwareException">It exceeds the limit.</exception>
     public static uint Milliseconds(TimeSpan time, string what)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        RequireNotNegative(time, what);
         var milliseconds = Math.Ceiling(time.TotalMilliseconds);
         PeerText.Require(what, (long)milliseconds, ExceededLimit.Of((long)QueueLimits.DelayMillisecondsMax));
         return (uint)milliseconds;
@@ -138,11 +138,17 @@ internal static class QueueFailures
                 + "cluster is below level 5; run 'ww upgrade finalize'"
         );
 
+    /// <summary>The failure of a lookup by name. A call on an opened queue uses its id, and fails as <see cref="Explain"/> says.</summary>
+    public static WetwareException NoSuchName(string queue) => new(FailureReason.NotFound, $"there is no queue '{queue}'");
+
     /// <summary>Describes a rejection.</summary>
     public static WetwareException Explain(QueueStatus status, string queue, in QueueOptions options = default) =>
         status switch
         {
-            QueueStatus.QueueUnknown => new(FailureReason.NotFound, $"there is no queue '{queue}'"),
+            QueueStatus.QueueUnknown => new(
+                FailureReason.NotFound,
+                $"there is no queue '{queue}' with the id that was opened, because it was deleted; if it was created again, open it again"
+            ),
             QueueStatus.QueueDiffers => new(FailureReason.Conflict, $"queue '{queue}' exists with other options"),
             QueueStatus.QueueElsewhere => new(FailureReason.Conflict, $"queue '{queue}' is in another group"),
             QueueStatus.QueueMoving => new(FailureReason.Unavailable, "a split is still moving the queue; see 'ww group ls'"),
@@ -196,6 +202,14 @@ internal static class QueueFailures
             ),
             _ => new(FailureReason.Invalid, $"the queue machine refused the command as malformed ({status})"),
         };
+
+    private static void RequireNotNegative(TimeSpan time, string what)
+    {
+        if (time < TimeSpan.Zero)
+        {
+            throw new ArgumentOutOfRangeException(nameof(time), time, $"{what} cannot be negative");
+        }
+    }
 
     private static WetwareException Full(string queue, string what, string limit, ulong value) =>
         Exhausted($"queue '{queue}' has as many {what} as it can have", limit, (long)value);

@@ -76,7 +76,7 @@ public sealed class KeyClient : IKeyClient
 
     /// <summary>Sets the value of a key.</summary>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
-    /// <param name="value">At most 256 KiB. Must not change until this method returns.</param>
+    /// <param name="value">At most 256 KiB. Must not change until the returned task has completed.</param>
     /// <param name="options">Its lifetime, and a condition.</param>
     /// <param name="cancellationToken">Stops waiting. The value may have been set.</param>
     /// <returns>The revision of the change.</returns>

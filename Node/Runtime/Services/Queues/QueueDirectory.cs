@@ -178,7 +178,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
             && await QueueMove.FollowAsync(queues, now, isStale: false, stop).ConfigureAwait(false) == now
         )
         {
-            throw Client.QueueFailures.Explain(QueueStatus.QueueUnknown, name);
+            throw Client.QueueFailures.NoSuchName(name);
         }
     }
 
