@@ -57,10 +57,11 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     internal int IndexPartOffsetsLog { get; init; } = 16;
 
     /// <summary>
-    /// The machine's state for reads that must not wait for the disk. Each machine sets this in its own copy of the options.
+    /// Holds the bytes that were fetched for the current query, so that the query never blocks on the disk.
+    /// Each machine sets this in its own copy of the options.
     /// </summary>
     internal Storage.QueryReads? Queries { get; init; }
 
-    /// <inheritdoc cref="Queries"/>
+    /// <summary>The bytes that were read ahead for the machine's next command.</summary>
     internal Storage.PrefetchBuffer? Prefetched { get; init; }
 }

@@ -157,8 +157,8 @@ public sealed class MachineCore
     /// <param name="index">Its index, greater than that of the previous one.</param>
     /// <param name="time">When the leader took it, in Unix milliseconds.</param>
     /// <param name="entry">A <see cref="MachineRequest"/> with its body.</param>
-    /// <returns>The reply: a <see cref="MachineStatus"/> and what the kind of the request says. Valid until the next call.</returns>
-    /// <exception cref="MachineStoppedException">The machine has thrown, or this build lacks the version of the group.</exception>
+    /// <returns>The reply: a <see cref="MachineStatus"/> and a body that depends on the request. Valid until the next call.</returns>
+    /// <exception cref="MachineStoppedException">The machine has thrown, or this build does not support its current version.</exception>
     public ReadOnlySpan<byte> Apply(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
         Invariant.Check(index > Applied);

@@ -113,7 +113,7 @@ public sealed class GroupLog : IRaftStorage
     public LogRead Term(LogIndex index, out Term term) => _reader.Term(index, out term);
 
     /// <inheritdoc/>
-    /// <exception cref="LogFailedException">The file cannot be read at all.</exception>
+    /// <returns>An unreadable entry is marked as damaged, and ends the read. If it is the first, the result is <c>Unavailable</c>.</returns>
     public LogRead Entries(LogIndex from, LogIndex until, ulong bytesMax, EntryBuffer destination)
     {
         ArgumentNullException.ThrowIfNull(destination);

@@ -8,7 +8,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Says what a change would do, and changes nothing. Each method needs the rights of its change, and throws
+/// Says what a change would do, and changes nothing. A method that reports keys, messages or other stored items needs the right to
+/// read them, and any other method needs the rights of its change. Each throws
 /// <see cref="WetwareException"/> if the change is invalid. Safe for concurrent use.
 /// </summary>
 public sealed class DryRunClient

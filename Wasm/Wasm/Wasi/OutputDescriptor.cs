@@ -8,7 +8,7 @@ namespace Wetware.Wasm.Wasi;
 /// </summary>
 internal sealed class OutputDescriptor(Stream stream, bool blocks) : Descriptor
 {
-    // The maximum number of bytes that are written at a time. Larger writes are split, which bounds the host's memory use.
+    // The most bytes that one cancellable write copies, which bounds the host's memory use. A larger write returns a short count.
     private const int PieceBytes = 64 << 10;
 
     public override FileType Type => FileType.CharacterDevice;

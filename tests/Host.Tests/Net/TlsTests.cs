@@ -165,7 +165,7 @@ public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) :
         }
     }
 
-    /// <summary>Skips the test where a node refuses the provider.</summary>
+    /// <summary>Returns the provider. Skips the test if that is the system's provider, and the system lacks TLS 1.3.</summary>
     internal static CryptoProvider Supported(CryptoProvider provider)
     {
         Assert.SkipWhen(provider == CryptoProvider.System && !SystemTls.IsSupported, "this system has no TLS 1.3");

@@ -14,7 +14,7 @@ namespace Wetware.Host.Platform.Loops;
 /// </remarks>
 internal sealed class Pulse
 {
-    /// <summary>The Raft loop counts as ticking for this long after a tick. An idle loop ticks at least every 250 ms.</summary>
+    /// <summary>The Raft loop counts as ticking for this long after a tick. By default, an idle loop ticks at least every 250 ms.</summary>
     private const long TickingMilliseconds = 500;
 
     /// <summary>

@@ -32,7 +32,7 @@ internal sealed class MachineServer(
     // The name in the last call, so that the next one needs no string of its own.
     private string _lastName = "";
 
-    /// <summary>Returns whether an account uses the idempotency keys of <see cref="IdempotencyKeys.Anonymous"/>.</summary>
+    /// <summary>Returns whether an account shares the key namespace <see cref="IdempotencyKeys.Anonymous"/> with other accounts.</summary>
     public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]

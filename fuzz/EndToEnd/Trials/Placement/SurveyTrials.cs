@@ -11,7 +11,7 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Placement;
 
-/// <summary>What nodes conclude from a survey.</summary>
+/// <summary>Checks what a node derives from a survey (the status reports of all members), such as lost majorities.</summary>
 internal static class SurveyTrials
 {
     public static void Surveys(Trial trial)
