@@ -162,6 +162,7 @@ internal static class DefaultMix
         StorageDrills.SlowRepairAsync,
         StorageDrills.ForkedLogAsync,
         StorageDrills.WrongDigestAsync,
+        CommandDrills.DiscardAsync,
     ];
 
     public static string[] DrillNames => Array.ConvertAll(s_drills, static drill => drill.Method.Name[..^"Async".Length]);

@@ -179,6 +179,8 @@ internal class Model
                 return Transact(command.Operations);
             case CommandKind.Purge:
                 return Purge(command);
+            case CommandKind.Discard when _level > 1:
+                return Discard(command);
             case CommandKind.UpdateQueue when _level > 1:
                 return Status(Update(command));
             case CommandKind.Redrive when _level > 1:
@@ -279,6 +281,23 @@ internal class Model
         }
 
         return new QueueReply { Clock = Clock, Outcomes = results };
+    }
+
+    private QueueReply Discard(QueueCommand command)
+    {
+        if (_queues.Find(t => t.Number == (int)command.Queue.Value) is not { } queue)
+        {
+            return Status(QueueStatus.QueueUnknown);
+        }
+
+        var message = queue.Messages.Find(m => m.Offset == command.Offset);
+        if (message is not null)
+        {
+            queue.Dropped++;
+            Remove(queue, message);
+        }
+
+        return new QueueReply { Clock = Clock, Purged = message is null ? 0 : 1 };
     }
 
     private QueueReply Purge(QueueCommand command)

@@ -11,6 +11,7 @@ public class ModelTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(5)]
+    [InlineData(Protocol.ClusterLevel.Implemented - 1)]
     [InlineData(Protocol.ClusterLevel.Implemented)]
     public void The_machine_answers_as_the_model_does_and_every_replica_the_same(int level) =>
         Property.Check(new QueuePrograms(() => new Model(), level), cases: 300, steps: 200);

@@ -1,11 +1,8 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Wetware.Fuzz.Processes;
-using Wetware.Host.Control.Founding;
 using Wetware.Host.Platform.Net;
-using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Startup;
-using Wetware.Protocol;
 using Wetware.Protocol.Routing;
 
 namespace Wetware.Host.Tests.Hosting;
@@ -108,19 +105,6 @@ public sealed class StartTests : IDisposable
     {
         await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
         Assert.Equal(node.Peer, Assert.Single(await node.Session.QueryAsync(Query.All, Limit).ToListAsync(Limit)).Peer);
-    }
-
-    [Fact]
-    public void Each_level_has_the_digest_of_its_blank_state()
-    {
-        var digests = Enumerable
-            .Range(ClusterLevel.First, ClusterLevel.Max)
-            .Select(level => ReplicatedQueues.Blank(level).Digest)
-            .ToArray();
-        Assert.True(
-            GroupFounding.BlankDigests.SequenceEqual(digests),
-            $"BlankDigests must be:\n{string.Concat(digests.Select(static digest => $"0x{digest:x16},\n"))}"
-        );
     }
 
     [Fact]

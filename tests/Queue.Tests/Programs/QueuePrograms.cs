@@ -123,7 +123,11 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
         from like in Gen.Elements(s_queues)
         from fields in Gen.Frequency((6, Gen.Choose(0, 255)), (1, Gen.Choose(256, 1023)))
         from count in Gen.Choose(1, 5)
-        from request in Gen.Elements<Request>(new Update(queue, like.Options, fields), new Redrive(queue, count, IsToSource: count != 3))
+        from request in Gen.Elements<Request>(
+            new Update(queue, like.Options, fields),
+            new Redrive(queue, count, IsToSource: count != 3),
+            new Discard(queue, count - 1)
+        )
         select request;
 
     private static readonly Gen<int> s_pause = Gen.Frequency(

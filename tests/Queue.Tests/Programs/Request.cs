@@ -87,6 +87,15 @@ internal sealed record Redrive(uint Queue, int Count, bool IsToSource) : Request
     }
 }
 
+internal sealed record Discard(uint Queue, int Position) : Request
+{
+    public override QueueCommand Command(QueueWorld world)
+    {
+        var messages = world.Model.Queues.FirstOrDefault(queue => queue.Number == Queue)?.Messages;
+        return QueueCommand.Discard(new(Queue), messages?.ElementAtOrDefault(Position)?.Offset ?? 0);
+    }
+}
+
 internal sealed record Transaction(IReadOnlyList<Move> Moves) : Request
 {
     public override IEnumerable<Request> Simpler =>

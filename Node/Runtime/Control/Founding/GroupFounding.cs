@@ -3,7 +3,7 @@ using Wetware.Core;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Services.Queues.Local;
+using Wetware.Queue;
 using Wetware.Raft;
 
 namespace Wetware.Host.Control.Founding;
@@ -18,23 +18,8 @@ namespace Wetware.Host.Control.Founding;
 /// <param name="level">The cluster level (version of the replicated behaviour and data format) of a new group.</param>
 internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState machine, ILogWriter log, int level)
 {
-    /// <summary>
-    /// The digest (state hash) of <see cref="ReplicatedQueues.Blank"/> at each cluster level, from the first. Part of the level's format.
-    /// </summary>
-    public static ReadOnlySpan<ulong> BlankDigests =>
-        [
-            0xc5daf82c7dfe672a,
-            0x794d449b3cceed5a,
-            0xbf06738eff5f4c49,
-            0x52b63c7dbeaff1f9,
-            0x986deb6f613850e8,
-            0x0b93b7de2008c618,
-            0x881127c5f192c070,
-            0x3b83e3b4b0e175a0,
-        ];
-
     /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>
-    public static bool IsBlank(ulong digest) => BlankDigests.Contains(digest);
+    public static bool IsBlank(ulong digest) => BlankState.Digests.Contains(digest);
 
     /// <summary>Makes this node the only voter of a new group, unless it has joined one in the meantime.</summary>
     /// <param name="self">This node.</param>
@@ -49,7 +34,7 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState m
             output =>
             {
                 members.Save(output);
-                output.Write(ReplicatedQueues.Blank(level).Snapshot);
+                output.Write(BlankState.At(level).Snapshot);
             },
             stored => then(stored is not null && node.TryFound(stored))
         );

@@ -131,7 +131,8 @@ internal static class FoundingTrials
             Expect.Equal(logged, trial.TakeLog());
         }
 
-        group.Status = group.Status with { Digest = GroupFounding.BlankDigests[0] };
+        using var blank = new Wetware.Queue.QueueMachine();
+        group.Status = group.Status with { Digest = blank.Digest };
         await Expect.WithinAsync(1.1, running);
 
         void Show(Lineage other)

@@ -65,19 +65,6 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
 
     private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes);
 
-    /// <summary>
-    /// The digest (state hash) and the snapshot of an empty state at a cluster level (format version). A new cluster starts from them.
-    /// </summary>
-    public static (ulong Digest, byte[] Snapshot) Blank(int level)
-    {
-        using var machine = new QueueMachine();
-        machine.Apply(new LogIndex(1), time: 0, GroupCalls.Encode(QueueCommand.RaiseLevel(level)).Span, new ArrayBufferWriter<byte>());
-        Invariant.Check(machine.Level == level);
-        var snapshot = new ArrayBufferWriter<byte>();
-        machine.Snapshot(snapshot);
-        return (machine.Digest, snapshot.WrittenSpan.ToArray());
-    }
-
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
         _machine.Apply(index, time, command, reply);
