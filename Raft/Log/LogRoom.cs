@@ -272,7 +272,7 @@ public sealed class LogRoom
         if (Space != LogSpace.Enough && (_hasLastReclaimFailed || _groups.Any(static group => !group.HasSlots)))
         {
             // The state file grows when a group is saved in it for the first time, so a ballast file is deleted to make room.
-            _tail.ReleaseBallast();
+            _tail.MakeRoomForState(_hasLastReclaimFailed);
         }
 
         _parts.Segments.CloseBefore(kept.Number);

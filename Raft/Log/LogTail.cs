@@ -309,11 +309,21 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         return _isLending = true;
     }
 
-    /// <summary>Deletes the ballast file for small snapshots. It is created again with the next segment.</summary>
-    public void ReleaseBallast()
+    /// <summary>Makes room for the state file, by deleting the ballast file for small snapshots. It returns with the next segment.</summary>
+    /// <remarks>
+    /// Say that ballast is missing, segment 1 is empty, 3 is the current one, and 4 is prepared. Freeing segment 1 needs two more sectors
+    /// in the state file. No snapshot may borrow segment 4 while old segments are being freed, so the disk would stay full for ever.
+    /// </remarks>
+    /// <param name="hasFailed">Whether the state file has already failed to grow. Then the prepared segment goes if there is no ballast.</param>
+    public void MakeRoomForState(bool hasFailed)
     {
         try
         {
+            if (hasFailed && maker.ForLoan.Bytes == 0 && maker.IsReady)
+            {
+                maker.Discard();
+            }
+
             maker.ForLoan.Release();
         }
         catch (IOException failure)

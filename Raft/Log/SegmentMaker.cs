@@ -132,14 +132,16 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         {
             if (holdsBallast)
             {
-                var beside = FreeBytes - (spare is null ? bytes : 0);
+                // Beyond its minimum, the ballast for a restart leaves room for the other one. With 11 MiB free and a segment of 4 MiB,
+                // it takes 6 MiB. If it took 7, the snapshot after a purge would find no room to borrow.
+                var beside = FreeBytes - (spare is null ? bytes : 0) - (_forLoan.Bytes == 0 ? sizes.LoanBallastBytesMin : 0);
                 _forStart.Hold(sizes.Smallest, (int)Math.Clamp(beside, sizes.Smallest, sizes.StartBallastBytes));
             }
 
             _made = Make(number, bytes, spare, isForBulk);
             if (holdsBallast)
             {
-                _forLoan.Hold(sizes.Smallest / 4, sizes.LoanBallastBytes);
+                _forLoan.Hold(sizes.LoanBallastBytesMin, sizes.LoanBallastBytes);
             }
         });
     }

@@ -46,6 +46,9 @@ internal sealed class SegmentSizes(LogOptions options)
     /// <summary>The size of the ballast file that is lent to snapshots: the smallest segment, plus an eighth for small files.</summary>
     public int LoanBallastBytes => Smallest + (Smallest / 8);
 
+    /// <summary>The smallest ballast file for snapshots that is worth creating.</summary>
+    public int LoanBallastBytesMin => Smallest / 4;
+
     private bool CanVary => Smallest % options.SectorBytes == 0 && Smallest >= LogLimits.SegmentSectorsMin * options.SectorBytes;
 
     /// <summary>Whether a segment of this log can have a size below the full one.</summary>

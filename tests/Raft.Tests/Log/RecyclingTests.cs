@@ -83,6 +83,43 @@ public sealed class RecyclingTests
         Assert.Equal((last, LogSpace.Short), (again.Group(new(1)).LastIndex, again.Room.Space));
     }
 
+    [Fact]
+    public void A_log_that_has_room_for_its_next_segment_can_free_an_old_one()
+    {
+        const int Smallest = Segment / 16;
+        for (var free = 3 * Smallest; free <= 10 * Smallest; free += Smallest / 8)
+        {
+            var disk = new SimulatedDisk(1) { IsPrompt = true };
+            var files = new BoundedDisk(disk);
+            Fill(disk, 70, segments: 1_000).Dispose();
+            disk.Delete(FileNames.Segment(2));
+            disk.Capacity += free - files.FreeBytes;
+            using var log = WriteAheadLog.Open(files, s_options);
+            log.Room.Look();
+            disk.Capacity -= files.FreeBytes;
+            log.Room.Look();
+            if (!disk.List().Contains(FileNames.Segment(3)))
+            {
+                // The start has taken a larger segment, and left no room for another.
+                Assert.InRange(free, 6 * Smallest, int.MaxValue);
+                continue;
+            }
+
+            log.Group(new(1)).Compact(new(70));
+            log.Room.MoveOldest();
+            log.Commit();
+
+            // The state file must grow. A first attempt may find that it cannot, and then the second gives up the next segment.
+            if (Record.Exception(() => log.Room.Reclaim()) is { } failure)
+            {
+                Assert.IsType<DiskFullException>(failure);
+                log.Room.Reclaim();
+            }
+
+            Assert.DoesNotContain(FileNames.Segment(1), disk.List());
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
