@@ -23,7 +23,8 @@ internal static class MutantFuzz
         var names = new Argument<string[]>("name")
         {
             Description =
-                "The bugs to plant: names from 'list', by default all; 'smoke' for three quick ones; 'queues' or 'vats' for theirs.",
+                "The bugs to plant: names from 'list', by default all; 'smoke' for three quick ones; "
+                + "'membership', 'queues' or 'vats' for theirs.",
         };
         var seed = new Option<ulong>("--seed") { Description = "The first seed.", DefaultValueFactory = _ => SeedDefault };
         var seeds = new CountOption("--seeds", SeedsDefault, "The maximum number of seeds for each bug.");
@@ -52,6 +53,7 @@ internal static class MutantFuzz
             return names.FirstOrDefault() switch
             {
                 "list" => List(),
+                "membership" => MembershipMutants.Hunt(seed),
                 "queues" => QueueMutants.Hunt(seed),
                 "vats" => VatMutants.Hunt(seed, seeds),
                 "smoke" => Hunt(
@@ -77,7 +79,15 @@ internal static class MutantFuzz
 
     private static int CheckPassages()
     {
-        Mutant[] all = [.. Catalogue.All, .. QueueMutants.All, .. ClusterMutants.All, .. VatMutants.All, .. Schedules.ScheduleFuzz.Planted];
+        Mutant[] all =
+        [
+            .. Catalogue.All,
+            .. QueueMutants.All,
+            .. ClusterMutants.All,
+            .. VatMutants.All,
+            .. MembershipMutants.All,
+            .. Schedules.ScheduleFuzz.Planted,
+        ];
         var missing = 0;
         foreach (var mutant in all)
         {
