@@ -11,13 +11,13 @@ namespace Wetware.Host.Tests.Admission;
 /// <summary>Keys decide who belongs to a cluster, not network access. Tested with real nodes and with strangers.</summary>
 [Long]
 [Simulated]
-public sealed class AdmissionTests : IDisposable
+public sealed class AdmissionTests : IAsyncDisposable
 {
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     /// <summary>The first case proves that the stranger knows the protocol: an open cluster gives it everything.</summary>
     [Theory]
@@ -67,37 +67,37 @@ public sealed class AdmissionTests : IDisposable
     [Fact]
     public async Task The_authority_lets_nodes_and_clients_in_and_out()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
-        await ClosedCluster.UntilAsync(one, 2);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        await ClosedNodes.UntilAsync(one, 2);
 
-        var stranger = await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(one, null));
+        var stranger = await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedNodes.ConnectAsync(one, null));
         Assert.Contains("it may not let peer", stranger.Message, StringComparison.Ordinal);
         var (file, peer) = _cluster.Identity("client", "client");
-        await using var client = await ClosedCluster.ConnectAsync(one, file);
+        await using var client = await ClosedNodes.ConnectAsync(one, file);
         Assert.Equal(2, (await client.Session.QueryAsync(Query.All, Limit).ToListAsync(Limit)).Count);
 
         // Its certificate is for a client, so it cannot join as a node.
-        var outsider = await Assert.ThrowsAnyAsync<WetwareException>(() => _cluster.StartAsync("client", one));
+        var outsider = await Assert.ThrowsAnyAsync<WetwareException>(() => _cluster.StartClosedAsync("client", one));
         Assert.Contains("not for a node", outsider.Message, StringComparison.Ordinal);
 
         // A revocation on one node applies to the other.
-        await using var other = await ClosedCluster.ConnectAsync(two, file);
+        await using var other = await ClosedNodes.ConnectAsync(two, file);
         await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(_cluster.Authority, "ww", peer), Limit);
         await EndAsync(client);
         await EndAsync(other);
-        await ClosedCluster.UntilRefusedAsync(() => ClosedCluster.ConnectAsync(two, file));
+        await ClosedNodes.UntilRefusedAsync(() => ClosedNodes.ConnectAsync(two, file));
 
         await one.Session.Members.Forced.RevokeAsync(MembershipCertificate.Revoke(_cluster.Authority, "ww", two.Peer), Limit);
-        await ClosedCluster.UntilAsync(one, 1);
+        await ClosedNodes.UntilAsync(one, 1);
     }
 
     [Fact]
     public async Task A_new_member_heeds_revocations_before_it_has_the_state()
     {
-        using var cluster = new ClosedCluster { Options = WetwareOptions.Default with { SnapshotBytesPerSecond = 1 << 20 } };
+        await using var cluster = new LocalCluster(WetwareOptions.Default with { SnapshotBytesPerSecond = 1 << 20 });
         var (before, during) = (cluster.Identity("before", "admin"), cluster.Identity("during", "admin"));
-        await using var one = await cluster.StartAsync("one");
+        await using var one = await cluster.StartClosedAsync("one");
 
         // The transfer of this state takes longer than the test waits.
         var ballast = await one.Session.Queues.OpenAsync("ballast", default, Limit);
@@ -107,14 +107,14 @@ public sealed class AdmissionTests : IDisposable
         }
 
         await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(cluster.Authority, "ww", before.Peer), Limit);
-        await using var two = await cluster.StartAsync("two", one);
-        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(two, before.File));
+        await using var two = await cluster.StartClosedAsync("two", one);
+        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedNodes.ConnectAsync(two, before.File));
 
-        await using var admin = await ClosedCluster.ConnectAsync(two, during.File);
+        await using var admin = await ClosedNodes.ConnectAsync(two, during.File);
         var closed = admin.Closed;
         await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(cluster.Authority, "ww", during.Peer), Limit);
         await closed.WaitAsync(TimeSpan.FromSeconds(50), Limit);
-        await ClosedCluster.UntilRefusedAsync(() => ClosedCluster.ConnectAsync(two, during.File));
+        await ClosedNodes.UntilRefusedAsync(() => ClosedNodes.ConnectAsync(two, during.File));
     }
 
     /// <summary>Without the replicated state, the node still refuses the revoked peer.</summary>
@@ -122,9 +122,9 @@ public sealed class AdmissionTests : IDisposable
     public async Task A_node_keeps_revocations_on_its_own_disk()
     {
         var (file, peer) = _cluster.Identity("client", "client");
-        await using (var node = await _cluster.StartAsync("one"))
+        await using (var node = await _cluster.StartClosedAsync("one"))
         {
-            await using var client = await ClosedCluster.ConnectAsync(node, file);
+            await using var client = await ClosedNodes.ConnectAsync(node, file);
             await node.Session.Members.RevokeAsync(MembershipCertificate.Revoke(_cluster.Authority, "ww", peer), Limit);
             await EndAsync(client);
         }
@@ -132,9 +132,9 @@ public sealed class AdmissionTests : IDisposable
         Directory.Delete(Path.Combine(_cluster.Folder, "one", "log"), recursive: true);
         // Without this marker file, a node whose log is missing refuses to found a cluster.
         await File.WriteAllTextAsync(Path.Combine(_cluster.Folder, "one", "new"), "", Limit);
-        await using var again = await _cluster.StartAsync("one");
-        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(again, file));
-        await using var other = await ClosedCluster.ConnectAsync(again, _cluster.Identity("other", "client").File);
+        await using var again = await _cluster.StartClosedAsync("one");
+        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedNodes.ConnectAsync(again, file));
+        await using var other = await ClosedNodes.ConnectAsync(again, _cluster.Identity("other", "client").File);
     }
 
     /// <summary>Nodes with both kinds of keys, an authority that is replaced, and certificates that are renewed while the nodes
@@ -143,11 +143,11 @@ public sealed class AdmissionTests : IDisposable
     public async Task The_authority_is_replaced_without_a_restart()
     {
         _cluster.Identity("one", KeyKind.Ed25519, _cluster.Authority, MembershipCertificate.NodeRole);
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
-        await ClosedCluster.UntilAsync(one, 2);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        await ClosedNodes.UntilAsync(one, 2);
         Assert.StartsWith("12D3KooW", one.Peer.ToString(), StringComparison.Ordinal);
-        await using var old = await ClosedCluster.ConnectAsync(two, _cluster.Identity("old", "admin").File);
+        await using var old = await ClosedNodes.ConnectAsync(two, _cluster.Identity("old", "admin").File);
 
         using var next = PeerKey.Create(KeyKind.Ed25519);
         await old.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next), Limit);
@@ -167,17 +167,17 @@ public sealed class AdmissionTests : IDisposable
 
         await client.Session.Members.RevokeAsync(MembershipCertificate.Revoke(next, "ww", _cluster.Authority.Peer), Limit);
         await EndAsync(old);
-        await ClosedCluster.UntilAsync(one, 2);
+        await ClosedNodes.UntilAsync(one, 2);
         await using var third = await JoinAsync("three", next, one);
-        await ClosedCluster.UntilAsync(two, 3);
+        await ClosedNodes.UntilAsync(two, 3);
     }
 
     [Fact]
     public async Task A_node_that_has_missed_the_replacement_of_the_authority_returns()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
-        await using (await _cluster.StartAsync("three", one))
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        await using (await _cluster.StartClosedAsync("three", one))
         {
             await one.UntilVotersAsync(3);
         }
@@ -191,10 +191,10 @@ public sealed class AdmissionTests : IDisposable
         await (await SettledAsync(one, admin)).DisposeAsync();
         await (await SettledAsync(two, admin)).DisposeAsync();
 
-        await using var three = await _cluster.StartAsync("three", one, two);
+        await using var three = await _cluster.StartClosedAsync("three", one, two);
         await using var client = await SettledAsync(three, admin);
-        await ClosedCluster.UntilAsync(three, 3);
-        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(three, thief));
+        await ClosedNodes.UntilAsync(three, 3);
+        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedNodes.ConnectAsync(three, thief));
     }
 
     [Fact]
@@ -217,7 +217,7 @@ public sealed class AdmissionTests : IDisposable
     [Fact]
     public async Task Only_the_authority_revokes()
     {
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         using var mallory = PeerKey.Create();
         var refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             node.Session.Members.RevokeAsync(MembershipCertificate.Revoke(mallory, "ww", node.Peer), Limit)
@@ -237,16 +237,16 @@ public sealed class AdmissionTests : IDisposable
     }
 
     private static Task<WetwareException> EndAsync(WetwareClient client) =>
-        ClosedCluster.EndAsync(stop => client.Session.FirstAsync(Query.All, stop));
+        ClosedNodes.EndAsync(stop => client.Session.FirstAsync(Query.All, stop));
 
     /// <summary>Starts a node once the one that it joins has read its new certificate.</summary>
     private Task<WetwareNode> JoinAsync(string name, PeerKey authority, WetwareNode known) =>
         Eventually.SucceedsAsync(
-            () => _cluster.StartAsync(name, authority, known),
+            () => _cluster.StartClosedAsync(name, policy: null, authority, known),
             (WetwareException early) => early.Message.Contains("no certificate", StringComparison.Ordinal)
         );
 
     /// <summary>Connects once the node has learned of the certificate's authority.</summary>
     private static Task<WetwareClient> SettledAsync(WetwareNode node, string identity) =>
-        Eventually.SucceedsAsync(() => ClosedCluster.ConnectAsync(node, identity), static (WetwareException _) => true);
+        Eventually.SucceedsAsync(() => ClosedNodes.ConnectAsync(node, identity), static (WetwareException _) => true);
 }

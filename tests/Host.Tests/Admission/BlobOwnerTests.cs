@@ -17,10 +17,10 @@ public sealed class BlobOwnerTests
     [Long]
     public async Task A_client_neither_removes_nor_crowds_out_the_blobs_of_another()
     {
-        using var cluster = new ClosedCluster { Options = WetwareOptions.Default with { BlobBytesMax = 2 << 20 } };
-        await using var node = await cluster.StartAsync("one");
-        await using var one = await ClosedCluster.ConnectAsync(node, cluster.Identity("owner", "client").File);
-        await using var two = await ClosedCluster.ConnectAsync(node, cluster.Identity("other", "client").File);
+        await using var cluster = new LocalCluster(WetwareOptions.Default with { BlobBytesMax = 2 << 20 });
+        await using var node = await cluster.StartClosedAsync("one");
+        await using var one = await ClosedNodes.ConnectAsync(node, cluster.Identity("owner", "client").File);
+        await using var two = await ClosedNodes.ConnectAsync(node, cluster.Identity("other", "client").File);
         var (owner, other) = (one.Session.Blobs, two.Session.Blobs);
         var cid = await PutAsync(owner, 0);
         Assert.False(await other.RemoveAsync(cid));
@@ -46,7 +46,7 @@ public sealed class BlobOwnerTests
     [Fact]
     public async Task Many_searches_of_one_client_at_a_silent_node_leave_turns_to_others()
     {
-        using var cluster = new ClosedCluster();
+        await using var cluster = new LocalCluster();
         var (folder, cid) = (new BlockFolder(cluster.Folder, 1 << 20), Cid.Of([1]));
         var silent = new SilentHosts(cluster.Authority.Peer);
         var rights = new SessionRights(cluster.Authority.Peer, SessionGrant.All, "the test");

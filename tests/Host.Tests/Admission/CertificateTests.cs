@@ -7,21 +7,21 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>The time that certificates have left, and what a node accepts as a renewal. The drills of the simulator have the rest.</summary>
-public sealed class CertificateTests : IDisposable
+public sealed class CertificateTests : IAsyncDisposable
 {
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task The_time_left_is_a_metric_and_a_condition_until_a_renewal_or_a_revocation()
     {
-        await using var node = await _cluster.StartAsync("a");
+        await using var node = await _cluster.StartClosedAsync("a");
         Assert.Equal([("node", 1)], DaysLeft(node));
         var (file, alice) = _cluster.Identity("alice", "client");
-        await (await ClosedCluster.ConnectAsync(node, file)).DisposeAsync();
+        await (await ClosedNodes.ConnectAsync(node, file)).DisposeAsync();
         Assert.Equal([("node", 1), ("client", 1)], DaysLeft(node));
         Assert.Equal([null, "clients"], Expiring(node));
 
@@ -38,7 +38,7 @@ public sealed class CertificateTests : IDisposable
     [Fact]
     public async Task A_node_keeps_its_certificate_unless_the_newest_key_gives_it_a_better_one()
     {
-        await using var node = await _cluster.StartAsync("a");
+        await using var node = await _cluster.StartClosedAsync("a");
         using PeerKey next = PeerKey.Create(),
             stranger = PeerKey.Create();
         var authority = _cluster.Authority;

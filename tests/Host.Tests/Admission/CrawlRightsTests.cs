@@ -13,12 +13,12 @@ public sealed class CrawlRightsTests
     [Fact]
     public async Task A_client_reaches_neither_programs_nor_the_inner_network_nor_the_crawls_of_others()
     {
-        using var cluster = new ClosedCluster();
+        await using var cluster = new LocalCluster();
         var policy = Path.Combine(cluster.Folder, "policy.toml");
         await File.WriteAllTextAsync(policy, "[role.spider]\ncrawls = true", Limit);
-        await using var node = await cluster.StartAsync("one", policy);
-        await using var one = await ClosedCluster.ConnectAsync(node, cluster.Identity("a", "spider").File);
-        await using var two = await ClosedCluster.ConnectAsync(node, cluster.Identity("b", "spider").File);
+        await using var node = await cluster.StartClosedAsync("one", policy);
+        await using var one = await ClosedNodes.ConnectAsync(node, cluster.Identity("a", "spider").File);
+        await using var two = await ClosedNodes.ConnectAsync(node, cluster.Identity("b", "spider").File);
         var (owner, other, request) = (one.Session.Crawls, two.Session.Crawls, new CrawlRequest(["http://127.0.0.1:1/"]));
         var id = await owner.StartAsync(request, Limit);
         Task[] calls =

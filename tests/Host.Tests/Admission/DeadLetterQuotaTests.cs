@@ -12,10 +12,10 @@ public sealed class DeadLetterQuotaTests
     [Fact]
     public async Task A_tenant_pays_for_its_own_letters_in_a_shared_queue()
     {
-        using var cluster = new ClosedCluster();
+        await using var cluster = new LocalCluster();
         var policy = Path.Combine(cluster.Folder, "policy.toml");
         await File.WriteAllTextAsync(policy, "[role.shop]\nqueues = { publish = 'shop', bytes-max = '10KiB' }", Limit);
-        await using var node = await cluster.StartAsync("one", policy);
+        await using var node = await cluster.StartClosedAsync("one", policy);
         var queues = node.Session.Queues;
         var dead = await queues.OpenAsync("dead", default, Limit);
         foreach (var name in new[] { "shop", "other" })
@@ -26,7 +26,7 @@ public sealed class DeadLetterQuotaTests
             await queues.Commands.ExecuteAsync(QueueCommand.Transact(QueueOperation.Nack(queue.Id, lease.Token, 0)), Limit);
         }
 
-        await using var client = await ClosedCluster.ConnectAsync(node, cluster.Identity("tenant", "shop").File);
+        await using var client = await ClosedNodes.ConnectAsync(node, cluster.Identity("tenant", "shop").File);
         var shop = await client.Session.Queues.FindAsync("shop", Limit);
 
         var refusal = await Assert.ThrowsAnyAsync<WetwareException>(async () => await shop.PublishAsync(new byte[6_000], default, Limit));

@@ -10,14 +10,14 @@ namespace Wetware.Host.Tests.Admission;
 /// <summary>A client with few rights cannot gain more indirectly, and needs no more to fail over to another node.</summary>
 [Long]
 [Simulated]
-public sealed class DetourTests : IDisposable
+public sealed class DetourTests : IAsyncDisposable
 {
     private const string Policy = "[role.shop]\nqueues = [\"orders/*\"]\nprocesses = true";
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task Dead_letters_go_only_where_their_client_may_publish()
@@ -76,7 +76,7 @@ public sealed class DetourTests : IDisposable
     {
         await (await StartAsync()).DisposeAsync();
         await File.WriteAllTextAsync(Path.Combine(_cluster.Folder, "one", "policy"), "not toml [", Limit);
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         await using var client = await ConnectAsync(node, "shop");
         Assert.Equal([ServiceNames.Queues, ServiceNames.Processes], client.Session.Granted);
     }
@@ -85,8 +85,8 @@ public sealed class DetourTests : IDisposable
     public async Task A_client_without_a_view_survives_a_node_that_ends_directly_after_the_login()
     {
         await using var one = await StartAsync();
-        await using var two = await _cluster.StartAsync("two", one);
-        await ClosedCluster.UntilAsync(two, 2);
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        await ClosedNodes.UntilAsync(two, 2);
         await using var client = await ConnectAsync(two, "shop");
         await two.DisposeAsync();
         Assert.Empty(await client.KeepRunningAsync(() => client.Session.Processes.ListAsync(Limit), Limit));
@@ -95,12 +95,12 @@ public sealed class DetourTests : IDisposable
 
     private async Task<WetwareNode> StartAsync()
     {
-        var node = await _cluster.StartAsync("one");
+        var node = await _cluster.StartClosedAsync("one");
         await node.Session.Members.SetPolicyAsync(Policy, Limit);
         await PolicyTests.UntilPolicyAsync(node);
         return node;
     }
 
     private Task<WetwareClient> ConnectAsync(WetwareNode node, string name) =>
-        ClosedCluster.ConnectAsync(node, _cluster.Identity(name, "shop").File);
+        ClosedNodes.ConnectAsync(node, _cluster.Identity(name, "shop").File);
 }

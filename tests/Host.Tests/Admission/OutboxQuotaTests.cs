@@ -11,10 +11,10 @@ public sealed class OutboxQuotaTests
     [Fact]
     public async Task A_tenant_pays_for_the_messages_that_wait_for_its_queue()
     {
-        using var cluster = new ClosedCluster();
+        await using var cluster = new LocalCluster();
         var policy = Path.Combine(cluster.Folder, "policy.toml");
         await File.WriteAllTextAsync(policy, "[role.shop]\nqueues = { publish = 'shop/*', bytes-max = '10KiB' }", Limit);
-        await using var node = await cluster.StartAsync("one", policy);
+        await using var node = await cluster.StartClosedAsync("one", policy);
         var queues = node.Session.Queues;
         await queues.OpenAsync("shop/near", default, Limit);
         await node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), Limit);
@@ -25,7 +25,7 @@ public sealed class OutboxQuotaTests
             await queues.Transaction().Put("sent", default).Publish(full, new byte[6_000]).CommitAsync(Limit);
         }
 
-        await using var client = await ClosedCluster.ConnectAsync(node, cluster.Identity("tenant", "shop").File);
+        await using var client = await ClosedNodes.ConnectAsync(node, cluster.Identity("tenant", "shop").File);
         var near = await client.Session.Queues.FindAsync("shop/near", Limit);
 
         var refusal = await Assert.ThrowsAnyAsync<WetwareException>(async () => await near.PublishAsync(new byte[6_000], default, Limit));

@@ -10,21 +10,21 @@ namespace Wetware.Host.Tests.Admission;
 /// <summary>
 /// Capabilities that a client obtained through its session and passed to others stop working when the client loses its rights.
 /// </summary>
-public sealed class PassedOnTests : IDisposable
+public sealed class PassedOnTests : IAsyncDisposable
 {
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task Objects_that_a_session_has_returned_end_with_its_rights()
     {
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         await node.Session.Members.SetPolicyAsync("[role.guest]\nview = true\nanchors = true\nchannels = true\nprocesses = true", Limit);
         await PolicyTests.UntilPolicyAsync(node);
-        await using var guest = await ClosedCluster.ConnectAsync(node, _cluster.Identity("guest", "guest").File);
+        await using var guest = await ClosedNodes.ConnectAsync(node, _cluster.Identity("guest", "guest").File);
         var services = new[] { ServiceNames.View, ServiceNames.Anchors, ServiceNames.Channels, ServiceNames.Processes };
         using var held = HeldSession.Make(wire => guest.Session.Write(wire, services));
         using var reversed = held.Wire.View.Reverse(Limit);
@@ -55,7 +55,7 @@ public sealed class PassedOnTests : IDisposable
 
     private static async Task DeniedAsync(Func<CancellationToken, Task> call)
     {
-        var ended = await ClosedCluster.EndAsync(call);
+        var ended = await ClosedNodes.EndAsync(call);
         Assert.Equal((FailureReason.Denied, true), (ended.Reason, ended.Message.Contains("have changed", StringComparison.Ordinal)));
     }
 

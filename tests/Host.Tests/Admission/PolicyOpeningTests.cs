@@ -6,15 +6,15 @@ using Wetware.Host.Access;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>Changes of the policy that would open the cluster, and empty or cut-off policies.</summary>
-public sealed class PolicyOpeningTests : IDisposable
+public sealed class PolicyOpeningTests : IAsyncDisposable
 {
     private const string Tenants = "[role.shop]\nqueues = ['shop/*']\n";
 
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(Tenants, null, "every client could read and change all data")]
@@ -78,7 +78,7 @@ public sealed class PolicyOpeningTests : IDisposable
     [Simulated]
     public async Task A_node_removes_the_policy_only_when_that_is_confirmed()
     {
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         var members = node.Session.Members;
         await members.SetPolicyAsync("", Limit);
         await members.SetPolicyAsync(Tenants, Limit);

@@ -10,7 +10,7 @@ namespace Wetware.Host.Tests.Admission;
 /// <summary>What clients may do by a policy, on real nodes.</summary>
 [Long]
 [Simulated]
-public sealed class PolicyTests : IDisposable
+public sealed class PolicyTests : IAsyncDisposable
 {
     private const string Policy = """
         [anyone]
@@ -27,29 +27,29 @@ public sealed class PolicyTests : IDisposable
         queues = { publish = "shop/*", consume = "shop/*", write = ["shop/*", "shop/k*", "consumers/*"], bytes-max = "10KiB" }
         """;
 
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task The_clients_of_a_tenant_share_its_quota_in_all_groups()
     {
-        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await using var node = await _cluster.StartClosedAsync("one", PolicyFile());
         await node.WhenReadyAsync(Limit);
         await node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), Limit);
         await node.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("shop/far", default, Limit);
         await node.Session.Queues.OpenAsync("shop/near", default, Limit);
         await (await node.Session.Queues.OpenAsync("other", default, Limit)).PublishAsync(new byte[20_000], default, Limit);
 
-        await using var first = await ClosedCluster.ConnectAsync(node, _cluster.Identity("first", "shop").File);
+        await using var first = await ClosedNodes.ConnectAsync(node, _cluster.Identity("first", "shop").File);
         Assert.Contains("queues.bytes-max=10KiB", first.Session.Account.Grants);
         await DeniedAsync(() => first.Session.Queues.FindAsync("other", Limit));
         var (far, payload) = (await first.Session.Queues.FindAsync("shop/far", Limit), new byte[6_000]);
         await far.PublishAsync(payload, default, Limit);
 
-        await using var second = await ClosedCluster.ConnectAsync(node, _cluster.Identity("second", "shop").File);
+        await using var second = await ClosedNodes.ConnectAsync(node, _cluster.Identity("second", "shop").File);
         var near = await second.Session.Queues.FindAsync("shop/near", Limit);
         foreach (var queue in new[] { far, near })
         {
@@ -66,13 +66,13 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public async Task Keys_count_for_all_clients_that_can_write_them()
     {
-        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await using var node = await _cluster.StartClosedAsync("one", PolicyFile());
         await node.Session.Keys.PutAsync("shopping", new byte[20_000], default, Limit);
         await node.Session.Keys.PutAsync("shop/k1", default, default, Limit);
-        await using var first = await ClosedCluster.ConnectAsync(node, _cluster.Identity("first", "shop").File);
+        await using var first = await ClosedNodes.ConnectAsync(node, _cluster.Identity("first", "shop").File);
         await first.Session.Keys.PutAsync("shop/k1", new byte[6_000], default, Limit);
 
-        await using var second = await ClosedCluster.ConnectAsync(node, _cluster.Identity("second", "shop").File);
+        await using var second = await ClosedNodes.ConnectAsync(node, _cluster.Identity("second", "shop").File);
         var keys = second.Session.Keys;
         var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => keys.PutAsync("shop/k2", new byte[6_000], default, Limit));
         Assert.Equal(FailureReason.Exhausted, refusal.Reason);
@@ -83,9 +83,9 @@ public sealed class PolicyTests : IDisposable
     public async Task A_message_needs_room_in_the_quota_for_its_dedupe_key()
     {
         const int Room = (10 << 10) - 32 - QueueLimits.DedupeKeyBytes;
-        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await using var node = await _cluster.StartClosedAsync("one", PolicyFile());
         await node.Session.Queues.OpenAsync("shop/once", new(Dedupe: true), Limit);
-        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("first", "shop").File);
+        await using var client = await ClosedNodes.ConnectAsync(node, _cluster.Identity("first", "shop").File);
         var (queue, keyed) = (await client.Session.Queues.FindAsync("shop/once", Limit), PublishOptions.Keyed("k"));
         var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => queue.PublishAsync(new byte[Room + 1], keyed, Limit).AsTask());
         Assert.Equal(FailureReason.Exhausted, refusal.Reason);
@@ -95,7 +95,7 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public async Task Messages_in_outboxes_and_large_values_count_towards_a_quota()
     {
-        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await using var node = await _cluster.StartClosedAsync("one", PolicyFile());
         await node.WhenReadyAsync(Limit);
         await node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), Limit);
         var (payload, queues) = (new byte[6_000], node.Session.Queues);
@@ -108,7 +108,7 @@ public sealed class PolicyTests : IDisposable
         }
 
         var (file, _) = _cluster.Identity("first", "shop");
-        await using var client = await ClosedCluster.ConnectAsync(node, file);
+        await using var client = await ClosedNodes.ConnectAsync(node, file);
         var keys = client.Session.Keys.In(new(2));
         await keys.PutAsync("shop/a", new byte[3_000], default, Limit);
         await RefusedAsync();
@@ -130,14 +130,14 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public async Task Dedupe_keys_and_small_keys_count_towards_a_quota_that_leaves_room_for_consumers()
     {
-        await using var node = await _cluster.StartAsync("one", PolicyFile());
+        await using var node = await _cluster.StartClosedAsync("one", PolicyFile());
         await node.WhenReadyAsync(Limit);
         var queue = await node.Session.Queues.OpenAsync("shop/q", new(Dedupe: true), Limit);
         await Task.WhenAll(
             Enumerable.Range(0, 600).Select(i => queue.PublishAsync(default, new() { Key = BitConverter.GetBytes(i) }, Limit).AsTask())
         );
         await queue.PurgeAsync(cancellationToken: Limit);
-        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("first", "shop").File);
+        await using var client = await ClosedNodes.ConnectAsync(node, _cluster.Identity("first", "shop").File);
         await client.Session.Keys.PutAsync("shop/a", new byte[400], default, Limit);
         var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             client.Session.Keys.PutAsync("shop/b", new byte[400], default, Limit)
@@ -149,14 +149,14 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public async Task A_client_can_do_exactly_what_its_sections_grant()
     {
-        await using var node = await _cluster.StartAsync("one", PolicyFile());
-        await using var admin = await ClosedCluster.ConnectAsync(node, _cluster.Identity("admin", "admin").File);
+        await using var node = await _cluster.StartClosedAsync("one", PolicyFile());
+        await using var admin = await ClosedNodes.ConnectAsync(node, _cluster.Identity("admin", "admin").File);
         var orders = await admin.Session.Queues.OpenAsync("orders/1", cancellationToken: Limit);
         await orders.PublishAsync("tea"u8.ToArray(), cancellationToken: Limit);
         await admin.Session.Queues.OpenAsync("bills/1", cancellationToken: Limit);
 
         var (file, peer) = _cluster.Identity("worker", "worker");
-        await using var client = await ClosedCluster.ConnectAsync(node, file);
+        await using var client = await ClosedNodes.ConnectAsync(node, file);
         var worker = client.Session;
         Assert.Equal((peer, "worker"), (worker.Account.Peer, Assert.Single(worker.Account.Roles)));
         Assert.EndsWith(
@@ -221,13 +221,13 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public async Task Anchors_are_limited_by_path_on_every_node()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
-        await ClosedCluster.UntilAsync(one, 2);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        await ClosedNodes.UntilAsync(one, 2);
         await one.Session.Members.SetPolicyAsync(Policy, Limit);
         await UntilPolicyAsync(one);
         await UntilPolicyAsync(two);
-        await using var client = await ClosedCluster.ConnectAsync(one, _cluster.Identity("worker", "worker").File);
+        await using var client = await ClosedNodes.ConnectAsync(one, _cluster.Identity("worker", "worker").File);
         foreach (var node in new[] { one, two })
         {
             var anchors = client.Session.Anchors;
@@ -258,11 +258,11 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public async Task A_change_ends_what_was_granted_before_and_passed_on()
     {
-        await using var node = await _cluster.StartAsync("one");
-        await using var admin = await ClosedCluster.ConnectAsync(node, _cluster.Identity("admin", "admin").File);
+        await using var node = await _cluster.StartClosedAsync("one");
+        await using var admin = await ClosedNodes.ConnectAsync(node, _cluster.Identity("admin", "admin").File);
         await node.Session.Members.SetPolicyAsync("[role.guest]\nanchors = true\nview = true", Limit);
         await UntilPolicyAsync(node);
-        await using var guest = await ClosedCluster.ConnectAsync(node, _cluster.Identity("guest", "guest").File);
+        await using var guest = await ClosedNodes.ConnectAsync(node, _cluster.Identity("guest", "guest").File);
         await PassOnAsync(guest.Session, node.Peer);
         using var passedOn = await node.Session.Anchors.LoadCapabilityAsync($"/{node.Peer}/passed-on", Limit);
         await new View.Client(passedOn!).Reverse(Limit);
@@ -270,7 +270,7 @@ public sealed class PolicyTests : IDisposable
         await UntilAsync(guest, static account => account.Grants.Count == 1);
         await guest.Session.FirstAsync(Query.All, Limit);
         await DeniedAsync(() => guest.Session.Anchors.ListAsync(cancellationToken: Limit));
-        var ended = await ClosedCluster.EndAsync(async stop => await new View.Client(passedOn!).Reverse(stop));
+        var ended = await ClosedNodes.EndAsync(async stop => await new View.Client(passedOn!).Reverse(stop));
         Assert.Equal((FailureReason.Denied, true), (ended.Reason, ended.Message.Contains("have changed", StringComparison.Ordinal)));
     }
 
@@ -278,10 +278,10 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public async Task A_running_client_reads_its_renewed_certificate()
     {
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         await node.Session.Members.SetPolicyAsync("[anyone]\nview = true", Limit);
         await UntilPolicyAsync(node);
-        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("some", "guest").File);
+        await using var client = await ClosedNodes.ConnectAsync(node, _cluster.Identity("some", "guest").File);
         Assert.Equal(["guest"], client.Session.Account.Roles);
         _cluster.Identity("some", "worker");
         await node.Session.Members.SetPolicyAsync("[anyone]\nanchors = true", Limit);
@@ -315,8 +315,8 @@ public sealed class PolicyTests : IDisposable
         var (file, link) = (Path.Combine(_cluster.Folder, "target.toml"), Path.Combine(_cluster.Folder, "link.toml"));
         await File.WriteAllTextAsync(file, "[anyone]\nview = true\nchannels = true\n", Limit);
         File.CreateSymbolicLink(link, file);
-        await using var node = await _cluster.StartAsync("one", link);
-        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("client", "client").File);
+        await using var node = await _cluster.StartClosedAsync("one", link);
+        await using var client = await ClosedNodes.ConnectAsync(node, _cluster.Identity("client", "client").File);
         await File.WriteAllTextAsync(file, "[anyone]\nview = true\n", Limit);
         await UntilAsync(client, static account => account.Grants is ["view"]);
     }
@@ -333,18 +333,18 @@ public sealed class PolicyTests : IDisposable
         await using var two = await WetwareNode.StartAsync(options, cancellationToken: Limit);
         await UntilReadyAsync(two);
 
-        await using var client = await ClosedCluster.ConnectAsync(two, file);
+        await using var client = await ClosedNodes.ConnectAsync(two, file);
         var closed = client.Closed;
         await one.Session.Members.SetPolicyAsync($"[peer.{peer}]\n", Limit);
         await closed.WaitAsync(TimeSpan.FromSeconds(60), Limit);
-        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedCluster.ConnectAsync(two, file));
+        await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedNodes.ConnectAsync(two, file));
     }
 
     [Fact]
     public async Task A_removed_node_that_still_runs_follows_the_policy()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
         await UntilReadyAsync(two);
         await one.Session.Members.RemoveAsync((await two.Session.StatusAsync(Limit))[0].Node, TimeSpan.FromSeconds(60), Limit);
         await one.Session.Members.SetPolicyAsync("[anyone]\nview = true\n", Limit);

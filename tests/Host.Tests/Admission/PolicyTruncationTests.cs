@@ -14,7 +14,7 @@ using Property = Wetware.Testing.Property;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>Policies that are cut off at any byte, with and without the markers that enclose a whole one.</summary>
-public sealed class PolicyTruncationTests : IDisposable
+public sealed class PolicyTruncationTests : IAsyncDisposable
 {
     private const string Begin = "# wetware-begin\n";
     private const string End = "# wetware-end\n";
@@ -34,11 +34,11 @@ public sealed class PolicyTruncationTests : IDisposable
 
     private static readonly Encoding[] s_encodings = [new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode];
 
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public void Each_prefix_of_a_marked_policy_is_refused_or_grants_nobody_more()

@@ -25,7 +25,7 @@ public sealed class ProtectedFolderTests
     [Long]
     public async Task A_verification_names_each_missing_one()
     {
-        using var cluster = new ClosedCluster();
+        await using var cluster = new LocalCluster();
         var folder = Path.Combine(cluster.Folder, "one");
         string[] files =
         [
@@ -33,7 +33,7 @@ public sealed class ProtectedFolderTests
             Path.Combine(folder, "security"),
             IdentityFile.CertificateOf(Path.Combine(folder, "identity.pem")),
         ];
-        await using (await cluster.StartAsync("one"))
+        await using (await cluster.StartClosedAsync("one"))
         {
             await Eventually.TrueAsync(() => files.All(File.Exists));
         }

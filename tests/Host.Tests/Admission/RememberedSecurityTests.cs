@@ -9,15 +9,15 @@ namespace Wetware.Host.Tests.Admission;
 /// <summary>A security option that is left out by mistake stops the node, and opens nothing.</summary>
 [Long]
 [Simulated]
-public sealed class RememberedSecurityTests : IDisposable
+public sealed class RememberedSecurityTests : IAsyncDisposable
 {
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     private string Authority => _cluster.Authority.Peer.ToString();
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
     [InlineData(true)]
@@ -171,7 +171,7 @@ public sealed class RememberedSecurityTests : IDisposable
     [Fact]
     public async Task A_new_node_with_a_certificate_does_not_open_the_cluster_that_it_joins()
     {
-        await using var one = await _cluster.StartAsync("one");
+        await using var one = await _cluster.StartClosedAsync("one");
         await one.WhenReadyAsync(Limit);
         _cluster.Identity("two", MembershipCertificate.NodeRole);
         await RefusedAsync(Open("two") with { Join = [one.Addresses[0].ToString()] }, "is closed");
@@ -182,7 +182,7 @@ public sealed class RememberedSecurityTests : IDisposable
     public async Task A_restored_backup_of_a_closed_cluster_stays_closed()
     {
         var file = Path.Combine(_cluster.Folder, "backup");
-        await using (var one = await _cluster.StartAsync("one"))
+        await using (var one = await _cluster.StartClosedAsync("one"))
         {
             await one.Session.Keys.PutAsync("secret", "value"u8.ToArray(), default, Limit);
             using var backup = await one.Session.OpenBackupAsync(cancellationToken: Limit);
@@ -221,7 +221,7 @@ public sealed class RememberedSecurityTests : IDisposable
     private async Task<string> RotateAndBackUpAsync(PeerKey next)
     {
         var file = Path.Combine(_cluster.Folder, "backup");
-        await using var one = await _cluster.StartAsync("one");
+        await using var one = await _cluster.StartClosedAsync("one");
         await one.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next), Limit);
         using var backup = await one.Session.OpenBackupAsync(cancellationToken: Limit);
         await File.WriteAllBytesAsync(file, await backup.ReadAsync(0, (int)backup.Bytes, Limit), Limit);

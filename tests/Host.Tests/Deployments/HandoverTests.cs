@@ -9,7 +9,7 @@ namespace Wetware.Host.Tests.Deployments;
 [Simulated]
 public sealed class HandoverTests : IAsyncDisposable
 {
-    private readonly Copies _copies = new();
+    private readonly LocalCluster _copies = HostedNodes.NewCluster();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -21,7 +21,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [InlineData(1, true)]
     public async Task A_surge_deployment_replaces_all_copies(int count, bool leaves)
     {
-        _copies.Options = _copies.Options with { LeaveOnStop = leaves };
+        _copies.Common = _copies.Common with { LeaveOnStop = leaves };
         await _copies.UpAsync([.. Enumerable.Range(0, count)]);
         for (var old = 0; old < count; old++)
         {
@@ -39,7 +39,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [InlineData(true)]
     public async Task The_groups_of_queues_survive_a_surge_deployment(bool leaves)
     {
-        _copies.Options = _copies.Options with { LeaveOnStop = leaves, Machines = [] };
+        _copies.Common = _copies.Common with { LeaveOnStop = leaves, Machines = [] };
         await _copies.UpAsync(0, 1, 2);
         await _copies[0].Session.Groups.GrowAsync(4, replicas: 3, TimeSpan.FromMinutes(1), Limit);
         for (var old = 0; old < 3; old++)
@@ -57,7 +57,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [Fact]
     public async Task Copies_that_leave_scale_from_one_to_five_and_back_and_can_return()
     {
-        _copies.Options = _copies.Options with { LeaveOnStop = true };
+        _copies.Common = _copies.Common with { LeaveOnStop = true };
         await _copies.UpAsync(0, 1, 2, 3, 4);
         Assert.Equal(5, _copies[4].Groups[0].Voters.Length);
         await _copies[4].Session.DoAsync("add 1");
@@ -95,14 +95,14 @@ public sealed class HandoverTests : IAsyncDisposable
     [Fact]
     public async Task A_handover_that_runs_out_of_time_says_what_is_at_risk()
     {
-        _copies.Options = _copies.Options with { LeaveOnStop = true, SnapshotBytesPerSecond = 1 << 20 };
+        _copies.Common = _copies.Common with { LeaveOnStop = true, SnapshotBytesPerSecond = 1 << 20 };
         await _copies.UpAsync(0);
         await _copies[0].Session.GrowAsync(60000000);
-        await _copies.StartAsync(1);
+        await _copies.StartCopyAsync(1);
         await _copies.UntilAsync(() => _copies[0].Groups[1].Learners.Length == 1);
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
         await _copies.StopWithinAsync(0, timeout.Token);
-        Assert.Contains(_copies.Warnings.Lines, static line =>
+        Assert.Contains(_copies.HostWarnings.Lines, static line =>
             line.Contains("group 2 needs 1 of its 1 voters, and has 0 ready", StringComparison.Ordinal)
         );
     }
@@ -110,7 +110,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [Fact]
     public async Task A_scale_in_that_keeps_its_voters_is_a_warning_and_so_is_the_stop_that_costs_the_majority()
     {
-        _copies.Options = _copies.Options with { Machines = [] };
+        _copies.Common = _copies.Common with { Machines = [] };
         await _copies.UpAsync(0, 1, 2, 3, 4);
         await _copies.UntilAsync(() => Enumerable.Range(0, 5).All(copy => _copies[copy].Groups[0] is { Voters.Length: 5, IsJoint: false }));
         await _copies.StopAsync(3, 4);
@@ -119,7 +119,7 @@ public sealed class HandoverTests : IAsyncDisposable
             && _copies[2].Conditions.Any(static one => one is { Kind: ConditionKind.VoterDown, Severity: ConditionSeverity.Warning })
         );
         await _copies.StopAsync(2);
-        Assert.Contains(_copies.Warnings.Lines, static line => line.Contains("needs 3 of its 5 voters", StringComparison.Ordinal));
+        Assert.Contains(_copies.HostWarnings.Lines, static line => line.Contains("needs 3 of its 5 voters", StringComparison.Ordinal));
     }
 
     private async Task AssertVotersAsync(params int[] copies) =>

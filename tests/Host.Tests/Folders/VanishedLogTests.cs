@@ -9,9 +9,9 @@ namespace Wetware.Host.Tests.Folders;
 /// <summary>Folders that lose their log, while the node runs or while it is stopped.</summary>
 [Long]
 [Simulated]
-public sealed class VanishedLogTests : IDisposable
+public sealed class VanishedLogTests : IAsyncDisposable
 {
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -19,7 +19,7 @@ public sealed class VanishedLogTests : IDisposable
 
     private string Log => Path.Combine(Options.DataFolder, "log");
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
     [InlineData("*")]

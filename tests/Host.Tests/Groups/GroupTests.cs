@@ -2,7 +2,6 @@ using System.Text;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Backup;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Groups;

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Services.Queues.Local;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Tests.Groups;

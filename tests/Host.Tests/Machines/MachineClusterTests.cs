@@ -1,6 +1,5 @@
 using System.Globalization;
 using Wetware.Client;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Machines;

@@ -5,7 +5,6 @@ using Wetware.Host.Backup;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Platform.Budget;
 using Wetware.Host.Services.Machines.Runner;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Machines;

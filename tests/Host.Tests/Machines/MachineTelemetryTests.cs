@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Tests.Stories;
 
 namespace Wetware.Host.Tests.Machines;
 

@@ -6,7 +6,6 @@ using Wetware.Core;
 using Wetware.Host.Backup;
 using Wetware.Host.Hosting;
 using Wetware.Host.Sessions;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Machines;

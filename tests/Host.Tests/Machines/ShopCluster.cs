@@ -1,6 +1,5 @@
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;

@@ -4,7 +4,6 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Platform.Net;
-using Wetware.Host.Tests.Stories;
 using Wetware.Rpc;
 
 namespace Wetware.Host.Tests.Net;

@@ -130,11 +130,11 @@ public sealed class ProviderTests
     [Long]
     public async Task A_closed_cluster_admits_replicates_gossips_and_revokes(CryptoProvider first, CryptoProvider second)
     {
-        using var cluster = new ClosedCluster();
+        await using var cluster = new LocalCluster();
         await using var one = await StartAsync("one", first);
         await using var two = await StartAsync("two", TlsTests.Supported(second), one);
-        await ClosedCluster.UntilAsync(one, 2);
-        await ClosedCluster.UntilAsync(two, 2);
+        await ClosedNodes.UntilAsync(one, 2);
+        await ClosedNodes.UntilAsync(two, 2);
 
         var (file, peer) = cluster.Identity("client", "admin");
         await using var writer = await ConnectAsync(two, file);
@@ -147,7 +147,7 @@ public sealed class ProviderTests
         var closed = writer.Closed;
         await one.Session.Members.RevokeAsync(MembershipCertificate.Revoke(cluster.Authority, "ww", peer), Limit);
         await closed.WaitAsync(TimeSpan.FromSeconds(60), Limit);
-        await ClosedCluster.UntilRefusedAsync(() => ConnectAsync(two, file));
+        await ClosedNodes.UntilRefusedAsync(() => ConnectAsync(two, file));
 
         Task<WetwareNode> StartAsync(string name, CryptoProvider provider, params WetwareNode[] join) =>
             WetwareNode.StartAsync(

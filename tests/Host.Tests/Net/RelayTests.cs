@@ -4,7 +4,6 @@ using Wetware.Core;
 using Wetware.Host.Services.Relays;
 using Wetware.Host.Sessions;
 using Wetware.Host.Tests.Admission;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Wire;
 using RelayLimits = Wetware.Host.Services.Relays.Limits;
 
@@ -69,8 +68,8 @@ public sealed class RelayTests
             Advertise = [$"{relay.Addresses[0]}/p2p-circuit"],
         };
         await using var behind = await WetwareNode.StartAsync(options, cancellationToken: Limit);
-        await using var greedy = await ClosedCluster.ConnectAsync(relay, identity: null);
-        await ClosedCluster.UntilAsync(relay, 2);
+        await using var greedy = await ClosedNodes.ConnectAsync(relay, identity: null);
+        await ClosedNodes.UntilAsync(relay, 2);
         var door = greedy.Session.GetService<Relay.Client>(Circuit.ServiceName);
         var circuits = await Task.WhenAll(
             Enumerable.Range(0, RelayLimits.AccountCircuitsMax).Select(_ => Circuit.OpenAsync(door, behind.Peer, owned: null, Limit))

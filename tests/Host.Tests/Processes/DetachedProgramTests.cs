@@ -84,8 +84,8 @@ public sealed class DetachedProgramTests
     [Fact]
     public async Task Bad_programs_are_refused_and_a_full_folder_harms_no_other()
     {
-        using var cluster = new ClosedCluster { Options = new() { Processes = new() { FolderBytesMax = 128 << 10 } } };
-        await using var node = await cluster.StartAsync("one");
+        await using var cluster = new LocalCluster(new() { Processes = new() { FolderBytesMax = 128 << 10 } });
+        await using var node = await cluster.StartClosedAsync("one");
         await node.WhenReadyAsync();
         var programs = node.Session.Programs;
         var foreign = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(s_service).Replace("fd_write", "fd_wrote"));
@@ -119,14 +119,14 @@ public sealed class DetachedProgramTests
     public async Task A_program_follows_the_rights_and_the_quota_of_its_owner()
     {
         const string Policy = "[role.shop]\ndetach = true\nprocesses = { count-max = 1 }\n";
-        using var cluster = new ClosedCluster();
-        await using var node = await cluster.StartAsync("one");
+        await using var cluster = new LocalCluster();
+        await using var node = await cluster.StartClosedAsync("one");
         await node.WhenReadyAsync();
         var (programs, identity) = (node.Session.Programs, cluster.Identity("owner", "shop"));
         var beats = await node.Session.Queues.OpenAsync("beats");
         await node.Session.Members.SetPolicyAsync(Policy + "queues = true\n");
         await Eventually.TrueAsync(async () => (await node.Session.Members.GetPolicyAsync()).Text.Length > 0);
-        await using (var owner = await ClosedCluster.ConnectAsync(node, identity.File))
+        await using (var owner = await ClosedNodes.ConnectAsync(node, identity.File))
         {
             await RefusedAsync(owner.Session.Programs.StartAsync(new("a") { Grants = ["pubsub"] }, s_service), "'pubsub' is not granted");
             await owner.Session.Programs.StartAsync(new("a") { Arguments = ["beat"], Grants = ["queues"] }, s_service);
@@ -135,7 +135,7 @@ public sealed class DetachedProgramTests
             await RefusedAsync(owner.Session.Processes.StartAsync(s_service, new()), "run 1 processes");
         }
 
-        await using (var other = await ClosedCluster.ConnectAsync(node, cluster.Identity("other", "shop").File))
+        await using (var other = await ClosedNodes.ConnectAsync(node, cluster.Identity("other", "shop").File))
         {
             Assert.Empty(await other.Session.Programs.ListAsync());
             await RefusedAsync(other.Session.Programs.RemoveAsync("a"), "another account");

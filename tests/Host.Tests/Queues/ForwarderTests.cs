@@ -1,5 +1,4 @@
 using Wetware.Client;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Queues;

@@ -14,20 +14,20 @@ namespace Wetware.Host.Tests.Services;
 
 /// <summary>What a change would do, and the refusal of a dangerous one.</summary>
 [Simulated]
-public sealed class AssessmentTests : IDisposable
+public sealed class AssessmentTests : IAsyncDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
-    private readonly ClosedCluster _cluster = new();
+    private readonly LocalCluster _cluster = new();
 
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
     public async Task A_revocation_that_ends_the_majority_is_refused()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
-        var three = await _cluster.StartAsync("three", one);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        var three = await _cluster.StartClosedAsync("three", one);
         await one.UntilVotersAsync(3);
         Assert.False((await one.Session.DryRun.RevokeAsync(Revoke(two.Peer))).IsDangerous);
 
@@ -41,11 +41,11 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task A_revocation_lists_what_depends_on_the_key()
     {
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         var (file, peer) = _cluster.Identity("owner", "shop");
         await node.Session.Members.SetPolicyAsync($"[peer.{peer}]\nall = true");
         await PolicyTests.UntilPolicyAsync(node);
-        await using var owner = await ClosedCluster.ConnectAsync(node, file);
+        await using var owner = await ClosedNodes.ConnectAsync(node, file);
         await owner.Session.Programs.StartAsync(new("job") { Grants = ["queues"] }, Roms.Load("service"));
         await owner.Session.Blobs.PinAsync(await owner.Session.Blobs.PutAsync(new MemoryStream([1])), 1);
         var crawl = await owner.Session.Crawls.StartAsync(new CrawlRequest(["http://127.0.0.1:9/"]));
@@ -95,8 +95,8 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task A_member_with_the_last_copy_of_a_folder_or_a_blob_is_removed_only_by_force()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
         await one.UntilVotersAsync(2);
         var (session, old) = (one.Session, two.Groups[0].Node);
         await session.Programs.StartAsync(
@@ -129,8 +129,8 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task An_empty_private_folder_is_a_warning_and_needs_no_force()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
         await one.UntilVotersAsync(2);
         var (session, old) = (one.Session, two.Groups[0].Node);
         await session.Programs.StartAsync(new("store") { FolderBytes = 1 << 20, Node = $"{two.Peer}" }, Roms.Load("service"));
@@ -152,9 +152,9 @@ public sealed class AssessmentTests : IDisposable
     public async Task A_recovery_names_the_folder_that_has_a_private_folder_or_a_blob_and_health_names_the_old_node()
     {
         Cid blob;
-        await using (var one = await _cluster.StartAsync("one"))
+        await using (var one = await _cluster.StartClosedAsync("one"))
         {
-            await using var two = await _cluster.StartAsync("two", one);
+            await using var two = await _cluster.StartClosedAsync("two", one);
             await one.UntilVotersAsync(2);
             var (session, other) = (one.Session, two.Groups[0].Node);
             await session.Programs.StartAsync(
@@ -196,12 +196,12 @@ public sealed class AssessmentTests : IDisposable
             recovery.Run();
         }
 
-        await using var recovered = await _cluster.StartAsync("one");
+        await using var recovered = await _cluster.StartClosedAsync("one");
         await recovered.Session.Blobs.GetAsync(blob, Stream.Null);
         await recovered.Session.Programs.StartAsync(new("each"), Roms.Load("service"));
 
         // The operator starts the old folder by mistake.
-        await using var old = await _cluster.StartAsync("two", recovered);
+        await using var old = await _cluster.StartClosedAsync("two", recovered);
         await Task.Delay(TimeSpan.FromSeconds(60));
         var blocked = Assert.Single(recovered.Conditions, static condition => condition.Kind == ConditionKind.ProgramBlocked);
         Assert.Contains("'store' does not run: its node has the data of another cluster", blocked.Message, StringComparison.Ordinal);
@@ -211,10 +211,10 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task A_mistyped_id_a_misspelt_role_and_the_last_operator_are_warnings()
     {
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         await node.Session.Members.SetPolicyAsync("[role.shop]\nview = true");
         var (file, admin) = _cluster.Identity("ops", "admin", "shop");
-        await using var client = await ClosedCluster.ConnectAsync(node, file);
+        await using var client = await ClosedNodes.ConnectAsync(node, file);
         var dry = client.Session.DryRun;
 
         await WarnsAsync(dry.RevokeAsync(Revoke(_cluster.Identity("unseen").Peer)), "the cluster knows no certificate of peer");
@@ -232,9 +232,9 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task A_revoked_voter_is_a_warning_until_it_is_removed()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
-        await using var three = await _cluster.StartAsync("three", one);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        await using var three = await _cluster.StartClosedAsync("three", one);
         await one.UntilVotersAsync(3);
         var revoked = three.Groups[0].Node;
         await one.Session.Members.RevokeAsync(Revoke(three.Peer));
@@ -250,7 +250,7 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task A_restore_after_a_rotation_asks_for_the_new_key()
     {
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         using var next = PeerKey.Create();
         await node.Session.Members.RevokeAsync(MembershipCertificate.Succeed(_cluster.Authority, "ww", next));
         var backup = Path.Combine(_cluster.Folder, "backup");
@@ -270,9 +270,9 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task A_replacement_names_the_learner_and_what_stays_on_a_dead_voter()
     {
-        await using var one = await _cluster.StartAsync("one");
-        await using var two = await _cluster.StartAsync("two", one);
-        var three = await _cluster.StartAsync("three", one);
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        var three = await _cluster.StartClosedAsync("three", one);
         await one.UntilVotersAsync(3);
         var (session, dead) = (one.Session, three.Groups[0].Node);
         Assert.Equal(EffectKind.NotMoved, Assert.Single((await session.DryRun.ReplaceMemberAsync(dead)).Effects).Kind);
@@ -280,7 +280,7 @@ public sealed class AssessmentTests : IDisposable
         await session.Programs.WhenStartedAsync("store");
         await three.DisposeAsync();
 
-        await using var four = await _cluster.StartAsync("four", one);
+        await using var four = await _cluster.StartClosedAsync("four", one);
         await Eventually.TrueAsync(() => one.Groups[0].Learners.Length == 1 && four.Groups[0].IsReady);
         var replacement = await session.DryRun.ReplaceMemberAsync(dead);
         Assert.Equal(["program store", "group 1"], replacement.Effects.Select(Subject));
@@ -292,8 +292,8 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task The_removal_of_a_blob_loses_nothing_while_another_account_has_pinned_it()
     {
-        await using var node = await _cluster.StartAsync("one");
-        await using var client = await ClosedCluster.ConnectAsync(node, _cluster.Identity("shop", "shop").File);
+        await using var node = await _cluster.StartClosedAsync("one");
+        await using var client = await ClosedNodes.ConnectAsync(node, _cluster.Identity("shop", "shop").File);
         var blob = await client.Session.Blobs.PutAsync(new MemoryStream([1]));
         Assert.Empty((await client.Session.DryRun.RemoveBlobAsync(blob)).Effects);
         await client.Session.Blobs.PinAsync(blob, 1);
@@ -307,9 +307,9 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task A_recovery_dates_each_folder_and_refuses_that_of_a_removed_member()
     {
-        await using (var one = await _cluster.StartAsync("one"))
+        await using (var one = await _cluster.StartClosedAsync("one"))
         {
-            await using var two = await _cluster.StartAsync("two", one);
+            await using var two = await _cluster.StartClosedAsync("two", one);
             await one.UntilVotersAsync(2);
             await two.Session.Keys.PutAsync("early", "1"u8.ToArray());
             await one.Session.Members.RemoveAsync(two.Groups[0].Node, s_patience);
@@ -333,7 +333,7 @@ public sealed class AssessmentTests : IDisposable
     [Fact]
     public async Task Dry_runs_of_a_purge_and_a_restore_name_the_loss_and_change_nothing()
     {
-        await using var node = await _cluster.StartAsync("one");
+        await using var node = await _cluster.StartClosedAsync("one");
         var jobs = await node.Session.Queues.OpenAsync("jobs");
         Assert.Empty((await node.Session.DryRun.PurgeQueueAsync("jobs")).Effects);
         await jobs.PublishAsync("a"u8.ToArray());

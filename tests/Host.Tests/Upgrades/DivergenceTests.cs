@@ -1,6 +1,5 @@
 using System.Reflection;
 using Wetware.Core;
-using Wetware.Host.Tests.Stories;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 

@@ -6,32 +6,27 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Host.Tests.Admission;
 
-/// <summary>Nodes and clients with certificates of one authority, each with its own folder.</summary>
-internal sealed class ClosedCluster : IDisposable
+/// <summary>Issues certificates for a <see cref="LocalCluster"/>, and starts nodes and clients with them.</summary>
+internal static class ClosedNodes
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
-    public string Folder { get; } = Directory.CreateTempSubdirectory("ww-test-").FullName;
-
-    public WetwareOptions Options { get; init; } = WetwareOptions.Default;
-
-    public PeerKey Authority { get; } = PeerKey.Create();
-
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public void Dispose()
-    {
-        Directory.Delete(Folder, recursive: true);
-        Authority.Dispose();
-    }
-
     /// <summary>Makes a key and its certificate, as 'ww auth issue' does.</summary>
-    public (string File, PeerId Peer) Identity(string name, params string[] roles) => Identity(name, KeyKind.Ecdsa, Authority, roles);
+    public static (string File, PeerId Peer) Identity(this LocalCluster cluster, string name, params string[] roles) =>
+        cluster.Identity(name, KeyKind.Ecdsa, cluster.Authority, roles);
 
     /// <summary>Makes a key if it does not exist, and a certificate of any authority.</summary>
-    public (string File, PeerId Peer) Identity(string name, KeyKind kind, PeerKey authority, params string[] roles)
+    public static (string File, PeerId Peer) Identity(
+        this LocalCluster cluster,
+        string name,
+        KeyKind kind,
+        PeerKey authority,
+        params string[] roles
+    )
     {
-        var folder = Directory.CreateDirectory(Path.Combine(Folder, name)).FullName;
+        var folder = Directory.CreateDirectory(Path.Combine(cluster.Folder, name)).FullName;
         var file = Path.Combine(folder, "identity.pem");
         using var key = IdentityFile.LoadOrCreate(file, kind);
         var certificate = MembershipCertificate.Issue(authority, "ww", key.Peer, DateTimeOffset.UtcNow.AddDays(1), roles);
@@ -39,33 +34,34 @@ internal sealed class ClosedCluster : IDisposable
         return (file, key.Peer);
     }
 
-    public Task<WetwareNode> StartAsync(string name, params WetwareNode[] join) => StartAsync(name, null, Authority, join);
+    public static Task<WetwareNode> StartClosedAsync(this LocalCluster cluster, string name, params WetwareNode[] join) =>
+        cluster.StartClosedAsync(name, policy: null, cluster.Authority, join);
 
-    public Task<WetwareNode> StartAsync(string name, string policy) => StartAsync(name, policy, Authority);
-
-    public Task<WetwareNode> StartAsync(string name, PeerKey authority, params WetwareNode[] join) =>
-        StartAsync(name, null, authority, join);
-
-    private Task<WetwareNode> StartAsync(string name, string? policy, PeerKey authority, params WetwareNode[] join)
+    /// <summary>Starts a node that trusts an authority, by default the cluster's. A new folder gets a certificate first.</summary>
+    public static Task<WetwareNode> StartClosedAsync(
+        this LocalCluster cluster,
+        string name,
+        string? policy,
+        PeerKey? authority = null,
+        params WetwareNode[] join
+    )
     {
-        if (!Directory.Exists(Path.Combine(Folder, name)))
+        authority ??= cluster.Authority;
+        if (!Directory.Exists(Path.Combine(cluster.Folder, name)))
         {
-            Identity(name, KeyKind.Ecdsa, authority, MembershipCertificate.NodeRole);
+            cluster.Identity(name, KeyKind.Ecdsa, authority, MembershipCertificate.NodeRole);
         }
 
-        return WetwareNode.StartAsync(
-            Options with
-            {
-                DataFolder = Path.Combine(Folder, name),
-                Authority = authority.Peer.ToString(),
-                Join = [.. join.Select(static node => node.Addresses[0].ToString())],
-                JoinTimeout = TimeSpan.FromSeconds(20),
-                PolicyFile = policy,
-                // Every cluster mixes the providers, unless WW_CRYPTO forces the managed one.
-                Crypto = join.Length > 0 ? CryptoProvider.Managed : Options.Crypto,
-            },
-            cancellationToken: Limit
-        );
+        var options = cluster.Common with
+        {
+            Authority = authority.Peer.ToString(),
+            Join = [.. join.Select(static node => node.Addresses[0].ToString())],
+            JoinTimeout = TimeSpan.FromSeconds(20),
+            PolicyFile = policy,
+            // Every cluster mixes the providers, unless WW_CRYPTO forces the managed one.
+            Crypto = join.Length > 0 ? CryptoProvider.Managed : cluster.Common.Crypto,
+        };
+        return cluster.StartNamedAsync(name, options);
     }
 
     public static Task<WetwareClient> ConnectAsync(WetwareNode node, string? identity) =>

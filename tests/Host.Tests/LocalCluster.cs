@@ -1,16 +1,34 @@
+using System.Collections.Concurrent;
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Identity;
 using Wetware.Fuzz.Processes;
 using Wetware.Protocol;
 
-namespace Wetware.Host.Tests.Stories;
+namespace Wetware.Host.Tests;
 
-/// <summary>Nodes in the process of a test, which stop and start again with their folders and addresses.</summary>
-internal sealed class LocalCluster(WetwareOptions options, int count = 3) : IAsyncDisposable
+/// <summary>Nodes in the process of a test, which stop and start again with their folders. Numbered nodes keep their addresses.</summary>
+internal sealed class LocalCluster(WetwareOptions? common = null, int count = 3) : IAsyncDisposable
 {
     private readonly WetwareNode?[] _nodes = new WetwareNode?[count];
-    private readonly string[] _addresses = [.. Enumerable.Range(0, count).Select(static _ => $"/ip4/127.0.0.1/tcp/{Ports.Take()}")];
+    private readonly List<WetwareNode> _named = [];
+    private readonly Dictionary<int, IHost> _hosts = [];
+    private readonly ConcurrentDictionary<int, string> _addresses = new();
+    private readonly Lazy<PeerKey> _authority = new(static () => PeerKey.Create());
+
+    /// <summary>The base of the options of the nodes that start next.</summary>
+    public WetwareOptions Common { get; set; } = common ?? WetwareOptions.Default;
+
+    /// <summary>The key that signs certificates, if the cluster is closed.</summary>
+    public PeerKey Authority => _authority.Value;
+
+    /// <summary>The running .NET hosts, by the numbers of their nodes.</summary>
+    public IReadOnlyDictionary<int, IHost> Hosts => _hosts;
+
+    public Warnings HostWarnings { get; } = new();
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("ww-test-").FullName;
 
@@ -23,7 +41,7 @@ internal sealed class LocalCluster(WetwareOptions options, int count = 3) : IAsy
     /// <summary>Starts nodes, and waits until they know each other.</summary>
     public static async Task<LocalCluster> MeetAsync(int count, WetwareOptions? options = null, bool othersVote = true)
     {
-        var cluster = new LocalCluster(options ?? WetwareOptions.Default, count);
+        var cluster = new LocalCluster(options, count);
         try
         {
             for (var node = 0; node < count; node++)
@@ -49,13 +67,15 @@ internal sealed class LocalCluster(WetwareOptions options, int count = 3) : IAsy
 
     public string Log(int node) => Path.Combine(Data(node), "log");
 
+    public string Address(int node) => _addresses.GetOrAdd(node, static _ => $"/ip4/127.0.0.1/tcp/{Ports.Take()}");
+
     public WetwareOptions Options(int node) =>
-        options with
+        Common with
         {
             DataFolder = Data(node),
-            Listen = [_addresses[node]],
+            Listen = [Address(node)],
             FoundAfter = TimeSpan.Zero,
-            Join = node == 0 ? [] : [_addresses[0]],
+            Join = node == 0 ? [] : [Address(0)],
         };
 
     public async Task FoundAsync()
@@ -91,7 +111,29 @@ internal sealed class LocalCluster(WetwareOptions options, int count = 3) : IAsy
     public async Task StartAsync(int node, WetwareOptions own) =>
         _nodes[node] = await WetwareNode.StartAsync(own, cancellationToken: Limit);
 
-    public Task StopAsync(params int[] nodes) => Task.WhenAll(nodes.Select(node => _nodes[node]?.StopAsync(Limit) ?? Task.CompletedTask));
+    public Task StartInHostAsync(int node, IHost host)
+    {
+        _hosts.Add(node, host);
+        _nodes[node] = host.Services.GetRequiredService<WetwareNode>();
+        return host.StartAsync(Limit);
+    }
+
+    /// <summary>Starts a node in the folder with this name. It has no number and no reserved address.</summary>
+    public async Task<WetwareNode> StartNamedAsync(string name, WetwareOptions own)
+    {
+        var node = await WetwareNode.StartAsync(own with { DataFolder = Path.Combine(Folder, name) }, cancellationToken: Limit);
+        _named.Add(node);
+        return node;
+    }
+
+    /// <summary>Stops nodes gracefully, all at once.</summary>
+    public Task StopAsync(params int[] nodes) => Task.WhenAll(nodes.Select(node => StopWithinAsync(node, Limit)));
+
+    public async Task StopWithinAsync(int node, CancellationToken timeout)
+    {
+        using var host = _hosts.Remove(node, out var removed) ? removed : null;
+        await (host?.StopAsync(timeout) ?? _nodes[node]?.StopAsync(timeout) ?? Task.CompletedTask);
+    }
 
     public Task PutAsync(int node, string key) =>
         this[node].Session.Keys.PutAsync(key, Encoding.UTF8.GetBytes(key), cancellationToken: Limit);
@@ -118,7 +160,19 @@ internal sealed class LocalCluster(WetwareOptions options, int count = 3) : IAsy
 
     public async ValueTask DisposeAsync()
     {
+        foreach (var node in _hosts.Keys.ToArray())
+        {
+            // No node remains that could take over, so skip the handover.
+            await this[node].StopAsync(new CancellationToken(canceled: true));
+            await StopWithinAsync(node, CancellationToken.None);
+        }
+
         await StopAsync([.. Enumerable.Range(0, count)]);
+        await Task.WhenAll(_named.Select(static node => node.StopAsync(Limit)));
         Directory.Delete(Folder, recursive: true);
+        if (_authority.IsValueCreated)
+        {
+            Authority.Dispose();
+        }
     }
 }
