@@ -70,6 +70,19 @@ public sealed class RunTests
         Assert.InRange(many.Length - few.Length - (100 * (256 + 8)), -48, 48);
     }
 
+    [Fact]
+    public void Messages_with_different_headers_or_none_share_one_run()
+    {
+        var bare = QueueOperation.Enqueue(new(1), new byte[1]);
+        using var message = new MessageReader();
+
+        message.Open(Join([bare, bare with { Headers = new byte[8] }, bare with { Headers = new byte[16] }, bare]));
+
+        var first = message.GetRoot<Wire.Command.Reader>().Transact[0];
+        Assert.Equal(Wire.Operation.Which.Run, first.Which);
+        Assert.Equal(4, new RunReader(first.Run).Count);
+    }
+
     [Theory]
     [MemberData(nameof(Faults))]
     public void A_malformed_run_is_refused_and_changes_nothing(string fault, string reason)
@@ -147,10 +160,11 @@ public sealed class RunTests
         return replica;
     }
 
-    private static byte[] Join(QueueOperation[] operations)
+    private static byte[] Join(QueueOperation[] operations, bool mustJoin = true)
     {
         var bytes = new PooledBuffer();
-        QueueCodec.EncodePooled(operations, session: 0, sequence: 0, joins: true, bytes);
+        var hasJoined = QueueCodec.EncodePooled(operations, session: 0, sequence: 0, joins: true, bytes);
+        Assert.True(hasJoined || !mustJoin, "the operations have formed neither a run nor a range");
         return bytes.Written.ToArray();
     }
 
@@ -180,7 +194,9 @@ public sealed class RunTests
                     QueueOperation[] acks = step.Verb == Verb.Publish ? [] : [.. held.Take(step.Count).Where(_ => random.Chance(0.97))];
                     held.RemoveRange(0, acks.Length == 0 ? 0 : Math.Min(step.Count, held.Count) - (random.Chance(0.1) ? 1 : 0));
                     QueueOperation[] operations = [.. acks, .. step.Verb == Verb.Ack ? [] : Publishes(queue, step.Count, ref random)];
-                    var (expected, actual) = (single.Do(QueueCommand.Transact(operations)), joined.Apply(Join(operations)));
+                    var mustJoin = operations.Zip(operations.Skip(1), MustShareRun).Contains(true);
+                    var expected = single.Do(QueueCommand.Transact(operations));
+                    var actual = joined.Apply(Join(operations, mustJoin));
                     Assert.Equal((expected.Status, expected.Failed, expected.Clock), (actual.Status, actual.Failed, actual.Clock));
                     Assert.Equal(expected.Outcomes, actual.Outcomes);
                     break;
@@ -191,6 +207,13 @@ public sealed class RunTests
 
         Assert.Equal(single.Snapshot(), joined.Snapshot());
     }
+
+    /// <summary>The rule of runs, for the options that <see cref="Publishes"/> varies within a transaction.</summary>
+    private static bool MustShareRun(QueueOperation before, QueueOperation next) =>
+        before is { Kind: OperationKind.Enqueue, Milliseconds: 0, TimeToLiveMilliseconds: 0 }
+        && next is { Kind: OperationKind.Enqueue, Milliseconds: 0, TimeToLiveMilliseconds: 0 }
+        && before.Queue == next.Queue
+        && before.Priority == next.Priority;
 
     /// <summary>Most messages continue a run. Some end it with another priority or queue, or with an option that runs lack.</summary>
     private static QueueOperation[] Publishes(QueueId queue, int count, ref Prng random)
