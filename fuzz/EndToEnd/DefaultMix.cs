@@ -37,6 +37,7 @@ internal static class DefaultMix
         DiskDrills.HangingDiskAsync,
         BulkDrills.DamagedBacklogAsync,
         BulkDrills.FullBacklogAsync,
+        BulkDrills.SplitBacklogAsync,
         BulkDrills.DamagedKeysAsync,
         BulkDrills.BacklogUpgradeAsync,
         BulkDrills.LeaderLinkAsync,

@@ -73,6 +73,48 @@ internal static class BulkDrills
         await drill.SettleAsync();
     }
 
+    /// <summary>
+    /// A split moves a backlog whose payloads stay in the log's segments. One node loses power during the split, and all do after it.
+    /// </summary>
+    public static async Task SplitBacklogAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        drill.Options = drill.Options with { HasSmallChunks = true };
+        await drill.StartAsync(3);
+        var bulk = new BulkStream();
+        var queue = await drill.Session.Queues.OpenAsync(BulkStream.Name);
+        await PublishAsync(bulk, queue, batches: drill.Random.Between(12, 40));
+        await bulk.ConsumeAsync(queue, CancellationToken.None);
+        foreach (var node in drill.Nodes)
+        {
+            await node.SnapshotAsync();
+            Expect.That(await ListFilesAsync(node, "*.map") is [_, ..]);
+        }
+
+        var victim = drill.PickVoter();
+        var split = drill.Session.Groups.SplitAsync(queue.Group, new SplitOptions { Queues = [BulkStream.Name] }, Drill.Timeout);
+        await Task.WhenAny(split, Task.Delay(drill.Random.Between(0, 500)));
+        victim.Host.PowerOff();
+        victim.Host.Start();
+        await split;
+        await PublishAsync(bulk, queue, batches: 3);
+        if (drill.Coin())
+        {
+            // Snapshots let the old group delete its maps, in segments that also have the entries of the new group.
+            await drill.SettleAsync(seconds: 90);
+            await Task.WhenAll(drill.Nodes.Select(static node => node.SnapshotAsync()));
+        }
+
+        drill.Nodes.ForEach(static node => node.Host.PowerOff());
+        drill.Nodes.ForEach(static node => node.Host.Start());
+        await drill.SettleAsync(seconds: 90);
+        Expect.Equal(2UL, (await drill.Session.Queues.FindAsync(BulkStream.Name)).Group.Value);
+        foreach (var node in drill.Nodes)
+        {
+            await node.Host.RunAsync(own => bulk.AuditAsync(own.Session));
+        }
+    }
+
     /// <summary>Snapshots share the parts of unchanged keys. A node loses power during a snapshot, or any of its files is damaged.</summary>
     public static async Task DamagedKeysAsync(Drill drill)
     {
