@@ -36,7 +36,6 @@ public partial class PublishedRunTests
         Assert.Equal(["Run of 2: Ok"], route.Committed);
     }
 
-    /// <summary>The state machine checks the sizes. A group below level 8 gives the same status, so the client also falls back.</summary>
     [Fact]
     public async Task A_run_with_an_oversize_message_is_refused_whole()
     {
@@ -52,10 +51,10 @@ public partial class PublishedRunTests
             queue.SubmitAsync(queue.Binding, command, owner: null, results: default, Stop).AsTask()
         );
 
-        Assert.Equal(FailureReason.Invalid, refusal.Reason);
-        Assert.Equal("the queue machine refused the command as malformed (Malformed)", refusal.Message);
+        Assert.Contains("a message of a run", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(nameof(QueueLimits.PayloadBytesMax), refusal.Message, StringComparison.Ordinal);
         await PublishToEmptyQueueAsync(queue);
-        Assert.Equal(["Run of 2: Malformed", "Enqueue, Enqueue: Malformed", "Run of 2: Ok"], route.Committed);
+        Assert.Equal(["Run of 2: Ok"], route.Committed);
     }
 
     [Theory]

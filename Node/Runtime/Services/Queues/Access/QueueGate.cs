@@ -50,10 +50,10 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     {
         var uses = Pool<HashSet<(QueueId Queue, string Action)>>.Rent();
         var read = Read(group, command, uses, copy);
-        Admit(group, read, command);
+        RequireMemory(group, read, command);
         foreach (var target in read.Targets ?? [])
         {
-            Admit(target.Group, read, command);
+            RequireMemory(target.Group, read, command);
         }
 
         var made = read.Opened;
@@ -173,7 +173,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         !name.StartsWith(GrantText.Reserved, StringComparison.Ordinal)
         && s_actions.Any(action => rights.Allows(ServiceNames.Queues, action, name));
 
-    private void Admit(GroupId group, in CheckedCommand read, ReadOnlyMemory<byte> command)
+    private void RequireMemory(GroupId group, in CheckedCommand read, ReadOnlyMemory<byte> command)
     {
         if (commandBudget.HasAlarm(group))
         {
@@ -356,12 +356,13 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     }
 
     /// <summary>
-    /// Verifies the checksums and headers of a run (a batch of messages in the compact encoding). Replicas would otherwise store a message
-    /// that was damaged in transit.
+    /// Verifies the sizes, checksums and headers of a run (a batch of messages in the compact encoding). Replicas would otherwise store a
+    /// message that was damaged in transit.
     /// </summary>
     private static void CheckRun(Wire.Operation.Run.Reader wire)
     {
         var run = new RunReader(wire);
+        PeerText.Require("a message of a run", run.LongestBytes, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
         var sound = ReadOnlyMemory<byte>.Empty;
         for (int i = 0, start = 0; i < run.Count; start += run.SizeOf(i++))
         {
