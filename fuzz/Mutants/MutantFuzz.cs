@@ -24,7 +24,7 @@ internal static class MutantFuzz
         {
             Description =
                 "The bugs to plant: names from 'list', by default all; 'smoke' for three quick ones; "
-                + "'membership', 'queues' or 'vats' for theirs.",
+                + "'leaders', 'membership', 'queues' or 'vats' for theirs.",
         };
         var seed = new Option<ulong>("--seed") { Description = "The first seed.", DefaultValueFactory = _ => SeedDefault };
         var seeds = new CountOption("--seeds", SeedsDefault, "The maximum number of seeds for each bug.");
@@ -53,6 +53,7 @@ internal static class MutantFuzz
             return names.FirstOrDefault() switch
             {
                 "list" => List(),
+                "leaders" => LeaderMutants.Hunt(seed),
                 "membership" => MembershipMutants.Hunt(seed),
                 "queues" => QueueMutants.Hunt(seed),
                 "vats" => VatMutants.Hunt(seed, seeds),
@@ -86,6 +87,7 @@ internal static class MutantFuzz
             .. ClusterMutants.All,
             .. VatMutants.All,
             .. MembershipMutants.All,
+            .. LeaderMutants.All,
             .. Schedules.ScheduleFuzz.Planted,
         ];
         var missing = 0;
