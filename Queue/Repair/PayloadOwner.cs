@@ -65,10 +65,13 @@ internal sealed class PayloadOwner
 
     public bool Matches(ReadOnlySpan<byte> payload) => PayloadRecord.Matches(payload, _message);
 
-    /// <summary>Stores the payload in a new place, and frees the old one.</summary>
+    /// <summary>
+    /// Stores the payload in a new place, and frees the old one. Only this replica does so, and therefore its digest must not change.
+    /// </summary>
     public void Move(ReadOnlySpan<byte> payload, bool isLost)
     {
         Invariant.Check(payload.Length == Place.Length);
+        var hashes = (_state.Messages.HashSum, _state.Keys.HashSum);
         if (_queue == LargeValues.Queue)
         {
             _state.Keys.Move(_state.Keys.Find(_key), payload);
@@ -78,6 +81,7 @@ internal sealed class PayloadOwner
             _state.MovePayload(IndexOf(_state, _queue)!.Find(_offset), payload);
         }
 
+        Invariant.Check(hashes == (_state.Messages.HashSum, _state.Keys.HashSum));
         if (isLost)
         {
             _state.Payloads.MarkLost(Find(_state, _queue, _offset, _key)!.Place);
