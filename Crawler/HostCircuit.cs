@@ -45,7 +45,7 @@ internal sealed class HostCircuit(TimeSpan? wait)
 
     public bool IsDown => _downSince is not null;
 
-    public Verdict Admit(ulong now)
+    public Verdict Decide(ulong now)
     {
         if (now < _openUntil)
         {

@@ -175,7 +175,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
 
         _messages.SetExpiry(slot, 0);
-        Admit(queue, slot, delay: 0);
+        ScheduleInOrder(queue, slot, delay: 0);
     }
 
     /// <summary>Removes a dead message.</summary>
@@ -316,7 +316,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             _messages.SetTries(slot, DeliveryCount.Dated);
         }
 
-        Admit(queue, slot, added.Delay);
+        ScheduleInOrder(queue, slot, added.Delay);
         return offset;
     }
 
@@ -348,7 +348,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// Makes a message ready or delayed, or lets it wait if an earlier message of its group is still open. The caller must have taken the
     /// message's hash out of the digest. This method adds the new one.
     /// </summary>
-    private void Admit(LiveQueue queue, int slot, ulong delay)
+    private void ScheduleInOrder(LiveQueue queue, int slot, ulong delay)
     {
         if (queue.Lanes is null && _messages.GroupOf(slot) is not 0 and var group && !queue.Groups.Enter(group, slot))
         {

@@ -31,7 +31,7 @@ internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnect
             CancellationToken.None
         );
         await using var dismissal = stranger.Token.Register(connection.Abort);
-        connection.Features.Set<IAdmissionFeature>(new Admission(this, stranger));
+        connection.Features.Set<IKeepConnectionFeature>(new KeptConnection(this, stranger));
         _strangers.Add(stranger);
         try
         {
@@ -44,13 +44,13 @@ internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnect
         }
     }
 
-    private sealed class Admission(HttpConnections all, UnauthenticatedConnection connection) : IAdmissionFeature
+    private sealed class KeptConnection(HttpConnections all, UnauthenticatedConnection connection) : IKeepConnectionFeature
     {
         public void Keep(HttpResponse response)
         {
             all._strangers.Remove(connection);
             all._idle.Remove(connection);
-            response.OnCompleted(static self => ((Admission)self).RestAsync(), this);
+            response.OnCompleted(static self => ((KeptConnection)self).RestAsync(), this);
         }
 
         private Task RestAsync()

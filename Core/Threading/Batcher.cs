@@ -12,7 +12,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     private int _inFlight;
     private bool _isStarting;
 
-    /// <summary>The number of requests that wait for a batch. For <see cref="TryAdmit"/>.</summary>
+    /// <summary>The number of requests that wait for a batch. For <see cref="AllowsBatch"/>.</summary>
     protected int Waiting => _waiting.Count;
 
     /// <summary>The total size of the waiting requests, by <see cref="SizeOf"/>.</summary>
@@ -35,7 +35,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// <summary>Reports the end of a batch, and starts the next one. Must be called once for each batch.</summary>
     protected void Complete() => Dispatch(Take(hasCompleted: true, hasStarted: false));
 
-    /// <summary>Starts a batch if <see cref="TryAdmit"/> allows it. Call it when something that held the requests back has ended.</summary>
+    /// <summary>Starts a batch if <see cref="AllowsBatch"/> allows it. Call it when something that held the requests back has ended.</summary>
     protected void Reconsider() => Dispatch(Take(hasCompleted: false, hasStarted: false));
 
     /// <summary>Returns a batch's list to the pool. Call it when the list is no longer used.</summary>
@@ -48,7 +48,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// <summary>Decides whether the waiting requests start a batch now. Runs under the lock.</summary>
     /// <param name="inFlight">The number of batches in flight.</param>
     /// <param name="hasCompleted">Whether one has just ended.</param>
-    protected abstract bool TryAdmit(int inFlight, bool hasCompleted);
+    protected abstract bool AllowsBatch(int inFlight, bool hasCompleted);
 
     /// <summary>Decides whether a batch has room for the next request. Runs under the lock.</summary>
     /// <param name="batch">The batch; not empty.</param>
@@ -59,7 +59,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     protected virtual int SizeOf(T request) => 0;
 
     /// <summary>
-    /// Starts a batch. When the returned task completes, <see cref="TryAdmit"/> is called again for the waiting requests. Must not throw.
+    /// Starts a batch. When the returned task completes, <see cref="AllowsBatch"/> is called again for the waiting requests. Must not throw.
     /// </summary>
     protected abstract ValueTask StartAsync(List<T> batch);
 
@@ -93,7 +93,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// <summary>Takes the requests of the next batch; null if none may start. Runs under the lock.</summary>
     private List<T>? TryForm(bool hasCompleted)
     {
-        if (_waiting.Count == 0 || _isStarting || !TryAdmit(_inFlight, hasCompleted))
+        if (_waiting.Count == 0 || _isStarting || !AllowsBatch(_inFlight, hasCompleted))
         {
             return null;
         }

@@ -13,7 +13,7 @@ internal sealed class CrawlBudget
     // The lock guards the waiters, the holder of the overdraft and the byte counts. Invariant: a download waits only while its bytes do not
     // fit and another download holds the overdraft.
     private readonly Lock _lock = new();
-    private readonly List<(Download Download, int Bytes, TaskCompletionSource Admitted)> _waiting = [];
+    private readonly List<(Download Download, int Bytes, TaskCompletionSource Granted)> _waiting = [];
     private readonly ChangeSignal _freed = new();
     private readonly Shares _memory = new();
     private readonly Shares _spilled = new();
@@ -63,13 +63,13 @@ internal sealed class CrawlBudget
     {
         lock (_lock)
         {
-            if (TryAdmit(download, bytes))
+            if (TryGrant(download, bytes))
             {
                 return Task.CompletedTask;
             }
 
             _waiting.Add((download, bytes, new(TaskCreationOptions.RunContinuationsAsynchronously)));
-            return _waiting[^1].Admitted.Task;
+            return _waiting[^1].Granted.Task;
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed class CrawlBudget
             _memory.Add(download.Account, -download.Bytes);
             download.Bytes = 0;
             _overdraft = _overdraft == download ? null : _overdraft;
-            _waiting.RemoveAll(waiter => TryAdmit(waiter.Download, waiter.Bytes) && waiter.Admitted.TrySetResult());
+            _waiting.RemoveAll(waiter => TryGrant(waiter.Download, waiter.Bytes) && waiter.Granted.TrySetResult());
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class CrawlBudget
     }
 
     /// <summary>Charges the budget, or else takes the overdraft if it is free.</summary>
-    private bool TryAdmit(Download download, int bytes) =>
+    private bool TryGrant(Download download, int bytes) =>
         _overdraft == download || TryCharge(download, bytes) || (_overdraft ??= download) == download;
 
     private bool TryCharge(Download download, int bytes)

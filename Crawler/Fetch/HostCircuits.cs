@@ -13,12 +13,12 @@ internal sealed class HostCircuits(CrawlPlan plan)
     /// Decides what to do with a URL. Returns a page to probe instead of it, or the reason why it fails without a request, or neither if it
     /// may be requested.
     /// </summary>
-    public (CanonicalUrl? Probe, string? Failure) Admit(CanonicalUrl url, ulong now)
+    public (CanonicalUrl? Probe, string? Failure) Decide(CanonicalUrl url, ulong now)
     {
         lock (_gate)
         {
             var circuit = _circuits.GetValueOrDefault(url.Origin);
-            return circuit?.Admit(now) switch
+            return circuit?.Decide(now) switch
             {
                 HostCircuit.Verdict.Probe => (circuit.GoodPage, null),
                 HostCircuit.Verdict.Fail => (null, circuit.Cause),

@@ -44,7 +44,7 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
         LinkedListNode<TaskCompletionSource> waiter;
         lock (_gate)
         {
-            AdmitWaiting();
+            ServeWaiting();
             if (_waiting.Count == 0 && TryEnter())
             {
                 return new(this);
@@ -88,7 +88,7 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
         return fits;
     }
 
-    private void AdmitWaiting()
+    private void ServeWaiting()
     {
         while (_waiting.First is { } first && TryEnter())
         {
@@ -115,7 +115,7 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
         lock (_gate)
         {
             Invariant.Check(--_requests >= 0);
-            AdmitWaiting();
+            ServeWaiting();
             if (_waiting.Count == 0)
             {
                 return;

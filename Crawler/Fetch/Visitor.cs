@@ -147,7 +147,7 @@ internal sealed class Visitor
             return Step.Skip(leased, none, site.Rules, trap);
         }
 
-        return _circuits.Admit(task.Target, now) switch
+        return _circuits.Decide(task.Target, now) switch
         {
             ({ } page, _) => await ProbeAsync(leased, page, site.Rules, now, permit, cancellationToken).ConfigureAwait(false),
             (_, { } cause) => Step.Skip(leased, Visit.HostDown(task.Target, cause, at), site.Rules),

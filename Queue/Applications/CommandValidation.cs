@@ -27,7 +27,7 @@ internal static class CommandValidation
     /// <param name="entry">Receives the entry.</param>
     /// <param name="older">Which commands the oldest build among the replicas can read; null if no replica has an older build.</param>
     /// <param name="level">A cluster level that the cluster is known to have reached. The entry uses no feature of a higher one.</param>
-    public static void Admit(
+    public static void WriteEntry(
         ICommandValidator? validator,
         MachineRegistration build,
         ReadOnlySpan<byte> request,

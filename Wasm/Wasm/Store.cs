@@ -109,7 +109,7 @@ public sealed unsafe class Store : IDisposable, IPreemptible
 
     internal void Add(InstanceContext context, int results)
     {
-        Admit();
+        CountInstance();
         lock (_lock)
         {
             _contexts.Add(context);
@@ -144,7 +144,7 @@ public sealed unsafe class Store : IDisposable, IPreemptible
     internal void Own(IDisposable part) => _owned.Add(part);
 
     /// <summary>Counts a new instance of any engine.</summary>
-    internal void Admit()
+    internal void CountInstance()
     {
         if (Instances >= Options.InstancesMax)
         {

@@ -45,7 +45,7 @@ internal sealed class ComponentModule : IModule
 
     public IInstance Instantiate(Store store, Imports imports)
     {
-        store.Admit();
+        store.CountInstance();
         var settings = _settings with { StackBytes = store.Options.StackBytes };
         return new ComponentInstance(store, new ComponentJob(_code, settings, store.Options, imports.WasiOptions as WasiOptions ?? new()));
     }

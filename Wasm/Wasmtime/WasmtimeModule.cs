@@ -51,7 +51,7 @@ internal sealed unsafe class WasmtimeModule : IModule
             throw new LinkException("incompatible import type: one name is imported with two types");
         }
 
-        store.Admit();
+        store.CountInstance();
         var instance = new WasmtimeInstance(store, linked.Settings, _outline, _signatures, functions) { Origins = _origins };
         store.Own(instance);
         instance.Start(linked.Prepared.Pointer);

@@ -65,7 +65,7 @@ internal static class CoreScenarios
             return request.Task;
         }
 
-        protected override bool TryAdmit(int inFlight, bool hasCompleted) => inFlight < 2;
+        protected override bool AllowsBatch(int inFlight, bool hasCompleted) => inFlight < 2;
 
         protected override async ValueTask StartAsync(List<TaskCompletionSource<int>> batch)
         {

@@ -455,7 +455,7 @@ internal class Model
             case OperationKind.Revive:
                 (message.Attempts, message.Expires, message.IsSuspect) = (0, 0, false);
                 message.Letter = message.Letter?.Queue == queue.Name ? null : message.Letter;
-                Admit(queue, message, 0);
+                ScheduleInOrder(queue, message, 0);
                 break;
             default:
                 queue.Dropped++;
@@ -487,7 +487,7 @@ internal class Model
         queue.Times.Add(Clock);
         queue.Messages.Add(message);
         queue.Grew = true;
-        Admit(queue, message, DelayOf(operation));
+        ScheduleInOrder(queue, message, DelayOf(operation));
         return new OperationResult(OperationOutcome.Done, message.Offset);
     }
 
@@ -589,7 +589,7 @@ internal class Model
         };
         other.Times.Add(Clock);
         other.Messages.Add(moved);
-        Admit(other, moved, 0);
+        ScheduleInOrder(other, moved, 0);
         Remove(queue, message);
         queue.Dropped++;
         other.Moved = (other.Moved.Messages + 1, other.Moved.Bytes + (long)message.Bytes);
@@ -614,7 +614,7 @@ internal class Model
     }
 
     /// <summary>Only one message of a group is active (ready, delayed or leased) at a time.</summary>
-    private void Admit(ModelQueue queue, ModelMessage message, ulong delay)
+    private void ScheduleInOrder(ModelQueue queue, ModelMessage message, ulong delay)
     {
         if (message.Group > 0 && queue.Messages.Exists(other => other != message && other.Group == message.Group && other.Leads))
         {

@@ -49,7 +49,7 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
     /// </summary>
     public static void Begin(HttpContext context, long? bodyBytesMax)
     {
-        context.Features.Get<IAdmissionFeature>()?.Keep(context.Response);
+        context.Features.Get<IKeepConnectionFeature>()?.Keep(context.Response);
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body)
         {
             body.MaxRequestBodySize = bodyBytesMax;

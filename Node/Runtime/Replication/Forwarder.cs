@@ -46,7 +46,7 @@ internal sealed class Forwarder(
         return outcome;
     }
 
-    protected override bool TryAdmit(int inFlight, bool hasCompleted) => inFlight < Consensus.Limits.ForwardsMax;
+    protected override bool AllowsBatch(int inFlight, bool hasCompleted) => inFlight < Consensus.Limits.ForwardsMax;
 
     protected override bool Fits(List<Forward> batch, Forward next, long bytes) =>
         batch.Count < Consensus.Limits.ForwardedCommandsMax && bytes <= Consensus.Limits.RequestBytesMax;

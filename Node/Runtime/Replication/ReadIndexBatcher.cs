@@ -37,11 +37,11 @@ internal sealed class ReadIndexBatcher(Action<PendingRead, TimeSpan> read, TimeS
         return done;
     }
 
-    protected override bool TryAdmit(int inFlight, bool hasCompleted)
+    protected override bool AllowsBatch(int inFlight, bool hasCompleted)
     {
-        var isAdmitted = hasCompleted || inFlight == 0 || time.GetElapsedTime(_startedAt) >= s_overdue;
-        _startedAt = isAdmitted ? time.GetTimestamp() : _startedAt;
-        return isAdmitted;
+        var isAllowed = hasCompleted || inFlight == 0 || time.GetElapsedTime(_startedAt) >= s_overdue;
+        _startedAt = isAllowed ? time.GetTimestamp() : _startedAt;
+        return isAllowed;
     }
 
     protected override ValueTask StartAsync(List<Query> batch)

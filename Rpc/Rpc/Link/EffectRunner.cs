@@ -69,10 +69,10 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
                     ((IncomingCall)effect.Argument!).BeginSpan();
                 }
 
-                Admit(_refused is null ? effect : Screened(in effect));
+                RunWithinBudget(_refused is null ? effect : Screened(in effect));
                 break;
             case EffectKind.Pass:
-                Admit(in effect);
+                RunWithinBudget(in effect);
                 break;
             case EffectKind.Complete:
                 ((CallContext)effect.Subject).CompleteWith((RpcMessage)effect.Argument!);
@@ -135,10 +135,10 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
         );
     }
 
-    private void Admit(in Effect effect)
+    private void RunWithinBudget(in Effect effect)
     {
         var bytes = effect.Kind == EffectKind.Deliver ? ((IncomingCall)effect.Argument!).Bytes : 0;
-        switch (budget.Admit(in effect, bytes))
+        switch (budget.Decide(in effect, bytes))
         {
             case CallVerdict.Start:
                 Start(in effect);

@@ -27,7 +27,7 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
     /// Decides whether a received call starts, waits or is refused. Also used for a Disembargo, with a size of zero, so that it keeps its
     /// place behind waiting calls.
     /// </summary>
-    public CallVerdict Admit(in Effect effect, long bytes)
+    public CallVerdict Decide(in Effect effect, long bytes)
     {
         lock (_gate)
         {

@@ -196,7 +196,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
             if (IsUpgraded)
             {
                 body.ResetWrittenCount();
-                CommandValidation.Admit(Journal.Reference.Machine as ICommandValidator, _machine.Registration, payload, body);
+                CommandValidation.WriteEntry(Journal.Reference.Machine as ICommandValidator, _machine.Registration, payload, body);
                 payload = body.WrittenSpan.ToArray();
             }
         }

@@ -16,7 +16,7 @@ using Wetware.Raft;
 namespace Wetware.Host.Tests.Consensus;
 
 /// <summary>
-/// Machines with Raft groups, which tick together without threads, so that a test can count their ticks and requests exactly. Only the
+/// Hosts with Raft groups, which tick together without threads, so that a test can count their ticks and requests exactly. Only the
 /// first group changes its members. Methods without a group parameter refer to the first group.
 /// </summary>
 internal sealed class MemberLab
@@ -27,26 +27,26 @@ internal sealed class MemberLab
     private const int ElectionTicks = 10;
     private const long TickMilliseconds = 50;
     private static readonly GroupId s_group = new(1);
-    private readonly List<Machine> _machines = [];
+    private readonly List<LabHost> _hosts = [];
     private readonly Dictionary<NodeId, string> _zones = [];
     private ulong _written;
     private ulong _asked;
 
     public static MemberPolicy Policy { get; } = new(DeadTicks: 100, GoneTicks: 20, static _ => "");
 
-    /// <summary>The running machines.</summary>
-    public IEnumerable<NodeId> Up => _machines.Where(machine => machine.IsUp).Select(machine => machine.Id);
+    /// <summary>The running hosts.</summary>
+    public IEnumerable<NodeId> Up => _hosts.Where(host => host.IsUp).Select(host => host.Id);
 
     /// <summary>The elapsed time in milliseconds.</summary>
     public long Now { get; private set; }
 
-    public Machine Leader => _machines.First(machine => machine.IsUp && machine.Raft.SoftState.Role == Role.Leader);
+    public LabHost Leader => _hosts.First(host => host.IsUp && host.Raft.SoftState.Role == Role.Leader);
 
     public IReadOnlyList<NodeId> Voters => Leader.Raft.ConfState.Voters;
 
     public IReadOnlyList<NodeId> Learners => Leader.Raft.ConfState.Learners;
 
-    /// <summary>The number of requests between machines since the counter was last set.</summary>
+    /// <summary>The number of requests between hosts since the counter was last set.</summary>
     public long Requests { get; set; }
 
     /// <summary>The number of Raft messages in these requests.</summary>
@@ -56,15 +56,15 @@ internal sealed class MemberLab
 
     private int HeartbeatTicks { get; init; } = 1;
 
-    /// <summary>The machines, in the order of their starts.</summary>
-    public Machine this[int machine] => _machines[machine];
+    /// <summary>The hosts, in the order of their starts.</summary>
+    public LabHost this[int host] => _hosts[host];
 
-    /// <summary>Starts machines that vote in all groups from the beginning. No group has a leader yet.</summary>
+    /// <summary>Starts hosts that vote in all groups from the beginning. No group has a leader yet.</summary>
     public static MemberLab Founded(int size, int groups = 1, int heartbeatTicks = 1)
     {
         var lab = new MemberLab { GroupCount = groups, HeartbeatTicks = heartbeatTicks };
         MemberInfo[] founders = [.. Enumerable.Range(0, size).Select(_ => lab.NewMember())];
-        lab._machines.AddRange(founders.Select(info => new Machine(lab, info, clock: 0, founders)));
+        lab._hosts.AddRange(founders.Select(info => new LabHost(lab, info, clock: 0, founders)));
         return lab;
     }
 
@@ -85,7 +85,7 @@ internal sealed class MemberLab
         return lab;
     }
 
-    /// <summary>Starts a machine with an empty disk, which asks to be a member. The first one founds the group.</summary>
+    /// <summary>Starts a host with an empty disk, which asks to be a member. The first one founds the group.</summary>
     /// <param name="zone">Its zone.</param>
     /// <param name="former">The former member with the same identity.</param>
     /// <param name="port">Its port; by default, a unique one.</param>
@@ -93,24 +93,24 @@ internal sealed class MemberLab
     public NodeId Start(string zone = "", NodeId former = default, int port = 0, ulong clock = 0)
     {
         var info = NewMember(zone, former, port);
-        _machines.Add(new Machine(this, info, clock, founders: _machines.Count == 0 ? [info] : []));
+        _hosts.Add(new LabHost(this, info, clock, founders: _hosts.Count == 0 ? [info] : []));
         return info.Node;
     }
 
-    /// <summary>Stops a machine, with or without its disk.</summary>
+    /// <summary>Stops a host, with or without its disk.</summary>
     public void Stop(NodeId node) => Find(node).IsUp = false;
 
-    /// <summary>Restarts a machine with its old disk.</summary>
+    /// <summary>Restarts a host with its old disk.</summary>
     public void Return(NodeId node) => Find(node).IsUp = true;
 
-    /// <summary>Changes whether the disk of a machine can be written.</summary>
+    /// <summary>Changes whether the disk of a host can be written.</summary>
     public void SetDisk(NodeId node, DiskFault trouble) => Find(node).Trouble = trouble;
 
     /// <summary>Proposes a command to the leader.</summary>
     /// <returns>Why it refused the command; null if it took it.</returns>
     public string? WhyRefused() => Propose() is { IsDone: true, Outcome: { Kind: OutcomeKind.Refused } refused } ? refused.Reason : null;
 
-    /// <summary>Proposes a command to the leader. No other machine gets a turn.</summary>
+    /// <summary>Proposes a command to the leader. No other host gets a turn.</summary>
     public Proposal Propose()
     {
         var payload = new byte[EntryHeader.Bytes + sizeof(ulong)];
@@ -180,16 +180,16 @@ internal sealed class MemberLab
         }
     }
 
-    /// <summary>Makes a machine the leader of a group.</summary>
-    public void Elect(int machine, int group = 0)
+    /// <summary>Makes a host the leader of a group.</summary>
+    public void Elect(int host, int group = 0)
     {
-        this[machine].Cores[group].Campaign();
-        Deliver(machine, []);
-        Assert.Equal(machine, LeaderOf(group));
+        this[host].Cores[group].Campaign();
+        Deliver(host, []);
+        Assert.Equal(host, LeaderOf(group));
     }
 
-    /// <summary>The machine that leads a group.</summary>
-    public int LeaderOf(int group) => _machines.FindIndex(machine => machine.Cores[group].SoftState.Role == Role.Leader);
+    /// <summary>The host that leads a group.</summary>
+    public int LeaderOf(int group) => _hosts.FindIndex(host => host.Cores[group].SoftState.Role == Role.Leader);
 
     /// <summary>Proposes a command directly to the leader's core, and handles all resulting events without a tick.</summary>
     public void Submit(int group = 0)
@@ -198,38 +198,38 @@ internal sealed class MemberLab
         Deliver(LeaderOf(group), []);
     }
 
-    /// <summary>Submits a command, which all machines must apply without a tick.</summary>
+    /// <summary>Submits a command, which all hosts must apply without a tick.</summary>
     public void Replicate(int group = 0)
     {
         Submit(group);
-        Assert.All(_machines, machine => Assert.Equal(this[LeaderOf(group)].Cores[group].LastIndex, machine.Cores[group].Applied));
+        Assert.All(_hosts, host => Assert.Equal(this[LeaderOf(group)].Cores[group].LastIndex, host.Cores[group].Applied));
     }
 
-    /// <summary>Gives a machine a turn for each event and one more, before any other has one. Then handles all resulting events.</summary>
-    public void Deliver(int machine, IEnumerable<RaftEvent> events)
+    /// <summary>Gives a host a turn for each event and one more, before any other has one. Then handles all resulting events.</summary>
+    public void Deliver(int host, IEnumerable<RaftEvent> events)
     {
         foreach (var happened in events)
         {
-            this[machine].Turn([happened], isTick: false);
+            this[host].Turn([happened], isTick: false);
         }
 
-        this[machine].Turn([], isTick: false);
+        this[host].Turn([], isTick: false);
         Settle();
     }
 
-    /// <summary>Ticks every running machine, and handles all resulting events.</summary>
+    /// <summary>Ticks every running host, and handles all resulting events.</summary>
     public void Tick()
     {
         Now += TickMilliseconds;
-        foreach (var machine in _machines.Where(machine => machine.IsUp).ToArray())
+        foreach (var host in _hosts.Where(host => host.IsUp).ToArray())
         {
             // Nodes do this if they are not members, or have no leader.
-            if (!machine.Raft.ConfState.Contains(machine.Id) || machine.Raft.SoftState.Leader == NodeId.None)
+            if (!host.Raft.ConfState.Contains(host.Id) || host.Raft.SoftState.Leader == NodeId.None)
             {
-                _machines.ForEach(other => other.Arrived.Enqueue([new RaftEvent(RaftEventKind.Join, s_group) { Subject = machine.Info }]));
+                _hosts.ForEach(other => other.Arrived.Enqueue([new RaftEvent(RaftEventKind.Join, s_group) { Subject = host.Info }]));
             }
 
-            machine.Turn([], isTick: true);
+            host.Turn([], isTick: true);
         }
 
         Settle();
@@ -250,28 +250,28 @@ internal sealed class MemberLab
         return info;
     }
 
-    private Machine Find(NodeId node) => _machines.First(machine => machine.Id == node);
+    private LabHost Find(NodeId node) => _hosts.First(host => host.Id == node);
 
     private bool HasLeader() =>
-        _machines.Exists(machine =>
-            machine.IsUp
-            && machine.Raft.SoftState.Role == Role.Leader
-            && machine.Raft.ConfState.Voters.Count(Up.Contains) > machine.Raft.ConfState.Voters.Length / 2
+        _hosts.Exists(host =>
+            host.IsUp
+            && host.Raft.SoftState.Role == Role.Leader
+            && host.Raft.ConfState.Voters.Count(Up.Contains) > host.Raft.ConfState.Voters.Length / 2
         );
 
     private string Describe() =>
         string.Join(
             '\n',
-            _machines.Select(machine =>
-                $"{machine.Id}{(machine.IsUp ? "" : " (down)")} {machine.Raft.SoftState.Role} last {machine.Raft.LastIndex} voters "
-                + $"[{string.Join(' ', machine.Raft.ConfState.Voters)}] learners [{string.Join(' ', machine.Raft.ConfState.Learners)}]"
+            _hosts.Select(host =>
+                $"{host.Id}{(host.IsUp ? "" : " (down)")} {host.Raft.SoftState.Role} last {host.Raft.LastIndex} voters "
+                + $"[{string.Join(' ', host.Raft.ConfState.Voters)}] learners [{string.Join(' ', host.Raft.ConfState.Learners)}]"
             )
         );
 
-    /// <summary>Lets the machines exchange messages until none is left. No time passes.</summary>
+    /// <summary>Lets the hosts exchange messages until none is left. No time passes.</summary>
     private void Settle()
     {
-        while (_machines.Find(machine => machine.Arrived.Count > 0) is { } busy)
+        while (_hosts.Find(host => host.Arrived.Count > 0) is { } busy)
         {
             var arrived = busy.Arrived.Dequeue();
             if (busy.IsUp)
@@ -281,14 +281,14 @@ internal sealed class MemberLab
         }
     }
 
-    internal sealed class Machine : IMessageTransport
+    internal sealed class LabHost : IMessageTransport
     {
         private readonly MemberLab _lab;
         private readonly MemoryLogs _logs = new();
         private readonly PeerQueues _queues;
 
-        /// <summary>Without founders, the machine starts with empty logs, and must join.</summary>
-        public Machine(MemberLab lab, MemberInfo info, ulong clock, MemberInfo[] founders)
+        /// <summary>Without founders, the host starts with empty logs, and must join.</summary>
+        public LabHost(MemberLab lab, MemberInfo info, ulong clock, MemberInfo[] founders)
         {
             (_lab, Info, _queues) = (lab, info, new PeerQueues(this));
             var snapshot = founders.Length > 0 ? FirstSnapshot(founders) : null;
@@ -360,7 +360,7 @@ internal sealed class MemberLab
         {
             _lab.Requests++;
             _lab.Messages += batch.Count;
-            if (_lab._machines.Find(machine => machine.Id == batch.To) is not { IsUp: true } to)
+            if (_lab._hosts.Find(host => host.Id == batch.To) is not { IsUp: true } to)
             {
                 return SendOutcome.Lost;
             }
@@ -376,7 +376,7 @@ internal sealed class MemberLab
         void IMessageTransport.CarrySnapshot(GroupId group, in Message message)
         {
             var to = message.To;
-            var other = _lab._machines.Find(machine => machine.Id == to);
+            var other = _lab._hosts.Find(host => host.Id == to);
             other?.Arrived.Enqueue([RaftEvent.Of(group, message)]);
             Arrived.Enqueue([new RaftEvent(RaftEventKind.SnapshotSent, group) { Node = to, HasFailed = other is not { IsUp: true } }]);
         }

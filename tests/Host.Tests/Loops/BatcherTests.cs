@@ -49,7 +49,7 @@ public sealed class BatcherTests
 
         public void End() => Complete();
 
-        protected override bool TryAdmit(int inFlight, bool hasCompleted) => inFlight < 2;
+        protected override bool AllowsBatch(int inFlight, bool hasCompleted) => inFlight < 2;
 
         protected override bool Fits(List<int> batch, int next, long bytes) => bytes <= 10;
 

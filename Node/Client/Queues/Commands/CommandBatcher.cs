@@ -84,13 +84,13 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         Reconsider();
     }
 
-    protected override bool TryAdmit(int inFlight, bool hasCompleted)
+    protected override bool AllowsBatch(int inFlight, bool hasCompleted)
     {
-        var isAdmitted =
+        var isAllowed =
             (Volatile.Read(ref _resuming) == 0 || HasGathered)
             && (inFlight == 0 || (Volatile.Read(ref allInFlight.Value) < InFlightMax && IsWorthAnotherBatch && !CouldOvertake));
-        _startedAt = isAdmitted ? Time.GetTimestamp() : _startedAt;
-        return isAdmitted;
+        _startedAt = isAllowed ? Time.GetTimestamp() : _startedAt;
+        return isAllowed;
     }
 
     protected override ValueTask StartAsync(List<TCommand> batch)

@@ -91,7 +91,7 @@ internal sealed class OldLog : IDisposable
     /// <exception cref="LogException">An entry cannot be read.</exception>
     public IEnumerable<Entry> Replay()
     {
-        var machine = new OldMachine(State, Sessions);
+        var machine = new OldQueueMachine(State, Sessions);
         var page = new EntryBuffer();
         for (var last = Group.LatestSnapshot!.Metadata.Index; last < Group.LastIndex; page.Clear())
         {

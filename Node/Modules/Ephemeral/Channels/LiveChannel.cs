@@ -74,7 +74,7 @@ internal sealed class LiveChannel(ChannelHub hub, PeerId account, int itemsMax, 
     public async ValueTask SendAsync(HeldValue value, CancellationToken cancellationToken)
     {
         var send = new PendingSend(value);
-        Admit(value);
+        Accept(value);
         Step(static (state, send) => state.Send(send), send);
         if (!send.Ended.IsCompleted)
         {
@@ -154,7 +154,7 @@ internal sealed class LiveChannel(ChannelHub hub, PeerId account, int itemsMax, 
         }
     }
 
-    private void Admit(HeldValue value)
+    private void Accept(HeldValue value)
     {
         try
         {

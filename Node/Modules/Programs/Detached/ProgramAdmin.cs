@@ -126,7 +126,7 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
                 return false;
             }
 
-            await AdmitAsync(caller, program, old, [.. all.Where(one => one.Name != program.Name), program]).ConfigureAwait(false);
+            await CheckInstancesAsync(caller, program, old, [.. all.Where(one => one.Name != program.Name), program]).ConfigureAwait(false);
 
             // These two steps ignore the caller's cancellation, which would leave a pinned module without a program.
             if (
@@ -147,7 +147,7 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
         );
     }
 
-    private async Task AdmitAsync(Delegator caller, StoredProgram program, StoredProgram? old, StoredProgram[] all)
+    private async Task CheckInstancesAsync(Delegator caller, StoredProgram program, StoredProgram? old, StoredProgram[] all)
     {
         var survey = await store.SurveyAsync(node.RoutingTable).ConfigureAwait(false);
         if (program.Spec.Query is { } query && query != old?.Spec.Query && survey.NodesOf(program).Count == 0)

@@ -132,7 +132,8 @@ internal sealed class ApiAccount
         _level >= level || (_level = await _run.Layers.Replication.First.LevelAsync()) >= level;
 
     /// <summary>
-    /// Checks that this node reaches a quorum of a Raft group. The check is skipped while group 1 has a leader and no alert.
+    /// Checks that this node reaches a quorum of a Raft group. The check is skipped while group 1 has a leader and no alert,
+    /// because that leader raises its alert for a problem in any group.
     /// </summary>
     /// <exception cref="WetwareException">No quorum of the group answered.</exception>
     public async Task RequireQuorumAsync(GroupId group, CancellationToken stop)

@@ -16,7 +16,7 @@ internal sealed class ReadCoalescer<T>(Func<Task<T>> read) : Batcher<TaskComplet
         return caller.Task;
     }
 
-    protected override bool TryAdmit(int inFlight, bool hasCompleted) => inFlight == 0;
+    protected override bool AllowsBatch(int inFlight, bool hasCompleted) => inFlight == 0;
 
     protected override async ValueTask StartAsync(List<TaskCompletionSource<T>> batch)
     {

@@ -103,13 +103,13 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
                 recipient,
                 stop
             ),
-            _ when header.HasCommands && checks.CanUseChecksums(runner) => AdmitAsync(runner, header, request, recipient, stop),
+            _ when header.HasCommands && checks.CanUseChecksums(runner) => ProposeValidatedAsync(runner, header, request, recipient, stop),
             MachineRequestKind.ExecuteTagged => new(Outcome.Dropped($"{Subject} has not reached the level of the cluster")),
             _ => ExecuteAsync(runner, header, request, recipient, stop),
         };
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    private async ValueTask<Outcome> AdmitAsync(
+    private async ValueTask<Outcome> ProposeValidatedAsync(
         MachineRunner runner,
         MachineRequest header,
         GroupRequest request,
@@ -128,7 +128,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         }
 
         var entry = PooledBuffer.Rent();
-        CommandValidation.Admit(runner.Validator, runner.Registration, request.Bytes.Span, entry, older, Level);
+        CommandValidation.WriteEntry(runner.Validator, runner.Registration, request.Bytes.Span, entry, older, Level);
         var outcome = await ExecuteAsync(runner, header, request with { Bytes = entry.Written }, recipient, stop).ConfigureAwait(false);
         entry.Return();
         return outcome;

@@ -85,7 +85,7 @@ internal sealed class ModelLeader
             return StepResult.ProposalDropped;
         }
 
-        Entry[] entries = [.. proposals.Select((proposal, i) => Admit(proposal, Log.Last + 1 + (ulong)i))];
+        Entry[] entries = [.. proposals.Select((proposal, i) => ToEntry(proposal, Log.Last + 1 + (ulong)i))];
         var bytes = ModelLog.PayloadOf(entries);
         if ((bytes, _uncommittedBytes, Config.UncommittedBytesMax) is (> 0, > 0, > 0 and var limit) && _uncommittedBytes + bytes > limit)
         {
@@ -182,7 +182,7 @@ internal sealed class ModelLeader
         Reads.StartRound();
     }
 
-    private Entry Admit(Entry proposal, ulong index)
+    private Entry ToEntry(Entry proposal, ulong index)
     {
         var entry = proposal with { Term = new(_member.Term), Index = new(index) };
         var isValid =

@@ -9,7 +9,7 @@ namespace Wetware.Host.Migration.Format2;
 /// it would accept commands that were refused. The positions of fields are those of the struct <c>Command</c> in that format's
 /// <c>queue.capnp</c>.
 /// </summary>
-internal sealed class OldMachine(OldState state, OldSessions sessions)
+internal sealed class OldQueueMachine(OldState state, OldSessions sessions)
 {
     // The encoded sizes of a reply, of the start of its list, and of the list's elements without their payloads.
     private const int ReplyBytes = 48;
