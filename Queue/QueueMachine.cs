@@ -489,7 +489,6 @@ public sealed class QueueMachine : IDisposable
 
     private bool TryOpen(ReadOnlyMemory<byte> command, out CommandReader reader)
     {
-        reader = default;
         try
         {
             Open(command);
@@ -498,6 +497,7 @@ public sealed class QueueMachine : IDisposable
         }
         catch (DecodeException)
         {
+            reader = default;
             return false;
         }
     }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Capnp;
 using Wetware.Protocol.Queues;
 using Wire = Wetware.Protocol.Queues.Generated;
@@ -9,18 +10,21 @@ internal readonly ref struct CommandReader
 {
     private readonly Wire.Command.Reader _raw;
 
+    /// <summary>Boxed, because this struct is cleared and copied for every command, and only a queue's creation has options.</summary>
+    private readonly StrongBox<QueueOptions>? _options;
+
     private CommandReader(
         Wire.Command.Reader raw,
         ReadOnlySpan<byte> name,
         StructListReader<Wire.Operation.Reader> operations,
-        QueueOptions options = default
+        StrongBox<QueueOptions>? options = null
     )
     {
         _raw = raw;
         (Session, Sequence, Account) = (raw.Session, raw.Sequence, raw.Account);
         Name = name;
         Operations = operations;
-        Options = options;
+        _options = options;
     }
 
     /// <summary>The idempotency key; null for none. With one, the kind and its fields are those of the inner command.</summary>
@@ -38,7 +42,7 @@ internal readonly ref struct CommandReader
 
     public ReadOnlySpan<byte> Name { get; }
 
-    public QueueOptions Options { get; }
+    public QueueOptions Options => _options?.Value ?? default;
 
     public StructListReader<Wire.Operation.Reader> Operations { get; }
 
@@ -103,7 +107,7 @@ internal readonly ref struct CommandReader
     private static CommandReader Read(Wire.Command.Reader raw) =>
         raw.Which switch
         {
-            Wire.Command.Which.CreateQueue => new CommandReader(raw, raw.CreateQueue.Name.Utf8, default, ReadOptions(raw.CreateQueue)),
+            Wire.Command.Which.CreateQueue => new CommandReader(raw, raw.CreateQueue.Name.Utf8, default, new(ReadOptions(raw.CreateQueue))),
             Wire.Command.Which.Transact => new CommandReader(raw, default, raw.Transact),
             _ => new CommandReader(raw, default, default),
         };
