@@ -51,7 +51,7 @@ public partial class PublishedRunTests
             queue.SubmitAsync(queue.Binding, command, owner: null, results: default, Stop).AsTask()
         );
 
-        Assert.Contains("a message of a run", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("message of a run has 8,388,609 bytes", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(nameof(QueueLimits.PayloadBytesMax), refusal.Message, StringComparison.Ordinal);
         await PublishToEmptyQueueAsync(queue);
         Assert.Equal(["Run of 2: Ok"], route.Committed);
