@@ -11,6 +11,10 @@ internal sealed class NatsBroker : IBroker
 {
     private const int Nodes = 3;
     private const string Stream = "bench";
+    private const int StartsMax = 3;
+
+    /// <summary>The code of JetStream's error "no suitable peers for placement".</summary>
+    private const int NoPeersCode = 10005;
 
     /// <summary>Earlier releases accept <c>sync_interval: always</c>, but do not apply it to the Raft log.</summary>
     private static readonly Version s_syncsRaftLog = new(2, 10, 23);
@@ -25,7 +29,6 @@ internal sealed class NatsBroker : IBroker
         File.WriteAllText(config, syncs ? "jetstream { sync_interval: always }" : "jetstream {}");
         for (var i = 0; i < Nodes; i++)
         {
-            // A server's routes leave out the server itself. Otherwise, NATS 2.10 finds no peers for a stream.
             var routes = string.Join(',', Enumerable.Range(1, Nodes - 1).Select(next => Url(Nodes + ((i + next) % Nodes))));
             _servers.Start(
                 "nats-server",
@@ -50,7 +53,40 @@ internal sealed class NatsBroker : IBroker
 
     public static bool CanSync(string version) => Parse(version) >= new Version(2, 10);
 
+    /// <summary>
+    /// In a few of a hundred starts, NATS 2.10.27 leaves one server out of its meta group, and then cannot place three replicas. Such a
+    /// cluster is replaced before anything is measured.
+    /// </summary>
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, bool wantsSync, CancellationToken cancellationToken)
+    {
+        for (var start = 1; ; start++)
+        {
+            try
+            {
+                return await StartOnceAsync(folder, wantsSync, cancellationToken);
+            }
+            catch (InvalidOperationException failure)
+                when (start < StartsMax && failure.InnerException is NatsJSApiException { Error.ErrCode: NoPeersCode })
+            {
+                await Console.Error.WriteLineAsync($"NATS: {failure.Message}; starting new servers");
+            }
+        }
+    }
+
+    public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
+        Task.FromResult<IPublisher>(
+            new Publisher(
+                new NatsConnection(new NatsOpts { Url = Url((_leader + number) % Nodes), RequestTimeout = TimeSpan.FromMinutes(1) })
+            )
+        );
+
+    public ValueTask DisposeAsync()
+    {
+        _servers.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private static async Task<IBroker> StartOnceAsync(TemporaryFolder folder, bool wantsSync, CancellationToken cancellationToken)
     {
         var version = await Servers.VersionAsync("nats-server", cancellationToken);
         var syncs = wantsSync && CanSync(version);
@@ -71,19 +107,6 @@ internal sealed class NatsBroker : IBroker
         };
         broker.Name = durability.Describe("NATS", version);
         return broker;
-    }
-
-    public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        Task.FromResult<IPublisher>(
-            new Publisher(
-                new NatsConnection(new NatsOpts { Url = Url((_leader + number) % Nodes), RequestTimeout = TimeSpan.FromMinutes(1) })
-            )
-        );
-
-    public ValueTask DisposeAsync()
-    {
-        _servers.Dispose();
-        return ValueTask.CompletedTask;
     }
 
     private static Version Parse(string version) => Version.Parse(version.Split('-')[0]);
