@@ -182,12 +182,15 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
         private async Task WaitAfterAsync(Task before)
         {
             await before.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            Task confirmed;
             lock (_gate)
             {
+                // Sent under the lock: a write between WAIT and WAITAOF would make WAITAOF wait for the replica's timer.
                 _isSent = true;
+                confirmed = WaitAsync(replicas: 1);
             }
 
-            await WaitAsync(replicas: 1);
+            await confirmed;
         }
     }
 }
