@@ -52,7 +52,7 @@ public partial class PublishedRunTests
         );
 
         Assert.Contains("message of a run has 8,388,609 bytes", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains(nameof(QueueLimits.PayloadBytesMax), refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(ExceededLimit.Of(QueueLimits.PayloadBytesMax), refusal.Limit);
         await PublishToEmptyQueueAsync(queue);
         Assert.Equal(["Run of 2: Ok"], route.Committed);
     }
