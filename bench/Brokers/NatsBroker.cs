@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
@@ -11,13 +12,13 @@ internal sealed class NatsBroker : IBroker
 {
     private const int Nodes = 3;
     private const string Stream = "bench";
-    private const int StartsMax = 3;
-
-    /// <summary>The code of JetStream's error "no suitable peers for placement".</summary>
-    private const int NoPeersCode = 10005;
+    private const int StartsMax = 8;
 
     /// <summary>Earlier releases accept <c>sync_interval: always</c>, but do not apply it to the Raft log.</summary>
     private static readonly Version s_syncsRaftLog = new(2, 10, 23);
+
+    /// <summary>How long new servers may take to accept the stream. The last start waits longer, for a slow machine.</summary>
+    private static readonly TimeSpan s_formingTimeMax = TimeSpan.FromSeconds(15);
 
     private readonly Servers _servers = new();
     private readonly int[] _ports = Servers.FreePorts(3 * Nodes);
@@ -54,21 +55,16 @@ internal sealed class NatsBroker : IBroker
     public static bool CanSync(string version) => Parse(version) >= new Version(2, 10);
 
     /// <summary>
-    /// In a few of a hundred starts, NATS 2.10.27 leaves one server out of its meta group, and then cannot place three replicas. Such a
+    /// In some of its starts, NATS 2.10.27 leaves one server out of its meta group, and then cannot place three replicas. Such a
     /// cluster is replaced before anything is measured.
     /// </summary>
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, bool wantsSync, CancellationToken cancellationToken)
     {
         for (var start = 1; ; start++)
         {
-            try
+            if (await TryStartAsync(folder, wantsSync, mayGiveUp: start < StartsMax, cancellationToken) is { } broker)
             {
-                return await StartOnceAsync(folder, wantsSync, cancellationToken);
-            }
-            catch (InvalidOperationException failure)
-                when (start < StartsMax && failure.InnerException is NatsJSApiException { Error.ErrCode: NoPeersCode })
-            {
-                await Console.Error.WriteLineAsync($"NATS: {failure.Message}; starting new servers");
+                return broker;
             }
         }
     }
@@ -86,18 +82,23 @@ internal sealed class NatsBroker : IBroker
         return ValueTask.CompletedTask;
     }
 
-    private static async Task<IBroker> StartOnceAsync(TemporaryFolder folder, bool wantsSync, CancellationToken cancellationToken)
+    private static async Task<IBroker?> TryStartAsync(
+        TemporaryFolder folder,
+        bool wantsSync,
+        bool mayGiveUp,
+        CancellationToken cancellationToken
+    )
     {
         var version = await Servers.VersionAsync("nats-server", cancellationToken);
         var syncs = wantsSync && CanSync(version);
         var broker = new NatsBroker(folder, syncs);
-        await using var connection = new NatsConnection(new NatsOpts { Url = broker.Url(0) });
-        var stream = new StreamConfig(Stream, [Stream]) { NumReplicas = Nodes, Storage = StreamConfigStorage.File };
-        var created = await broker._servers.ReadyAsync(
-            async () => await new NatsJSContext(connection).CreateOrUpdateStreamAsync(stream, cancellationToken),
-            cancellationToken
-        );
-        broker._leader = created.Info.Cluster!.Leader![^1] - '0';
+        if (await broker.TryCreateStreamAsync(mayGiveUp, cancellationToken) is not { } created)
+        {
+            await broker.DisposeAsync();
+            return null;
+        }
+
+        broker._leader = created.Cluster!.Leader![^1] - '0';
         var syncing = await broker._servers.ReadyAsync(() => broker.CountSyncingAsync(cancellationToken), cancellationToken);
         var durability = (syncs, syncing) switch
         {
@@ -110,6 +111,28 @@ internal sealed class NatsBroker : IBroker
     }
 
     private static Version Parse(string version) => Version.Parse(version.Split('-')[0]);
+
+    /// <summary>Returns null if it gives up on these servers.</summary>
+    private async Task<StreamInfo?> TryCreateStreamAsync(bool mayGiveUp, CancellationToken stop)
+    {
+        await using var connection = new NatsConnection(new NatsOpts { Url = Url(0) });
+        var stream = new StreamConfig(Stream, [Stream]) { NumReplicas = Nodes, Storage = StreamConfigStorage.File };
+        var clock = Stopwatch.StartNew();
+        return await _servers.ReadyAsync(AttemptAsync, stop);
+
+        async Task<StreamInfo?> AttemptAsync()
+        {
+            try
+            {
+                return (await new NatsJSContext(connection).CreateOrUpdateStreamAsync(stream, stop)).Info;
+            }
+            catch (NatsException failure) when (mayGiveUp && clock.Elapsed > s_formingTimeMax)
+            {
+                await Console.Error.WriteLineAsync($"NATS has not formed a cluster: {failure.Message}; starting new servers");
+                return null;
+            }
+        }
+    }
 
     /// <summary>The number of servers that report a sync for each write.</summary>
     private async Task<int> CountSyncingAsync(CancellationToken stop) =>
