@@ -49,10 +49,15 @@ internal static class BrokerBench
         {
             Description = "Report the busy time of the Raft loop. Nodes then collect all their metrics, which slows them.",
         };
+        var checkpointFile = new Option<FileInfo?>("--checkpoint")
+        {
+            Description = "Keeps finished loads in this file. If the run fails, the same command continues with the load that failed.",
+        };
         var command = new Command("broker", "Messages and keys: three nodes, beside the floors, Redis, Valkey, RabbitMQ, etcd and NATS.")
         {
             only,
             metrics,
+            checkpointFile,
             FloorServer.Command(),
         };
         var systems = new SystemOptions(command, Features.None, s_floors);
@@ -62,11 +67,16 @@ internal static class BrokerBench
             {
                 var isSmoke = schedule.IsSmoke(parsed);
                 var loads = s_loads.Where(load => IsChosen(load.Name));
+                var kinds = await systems.ReadAsync(parsed, parsed.GetValue(metrics), stop);
+                var checkpoint = parsed.GetValue(checkpointFile) is { } file
+                    ? new Checkpoint(file.FullName, Conditions(parsed, kinds))
+                    : null;
                 await CompareAsync(
-                    await systems.ReadAsync(parsed, parsed.GetValue(metrics), stop),
+                    kinds,
                     Array.FindAll(s_floors, floor => systems.Has(parsed, floor)),
                     isSmoke ? loads.DistinctBy(static load => load.Operation) : loads,
                     schedule.Read(parsed),
+                    checkpoint,
                     stop
                 );
                 if (!isSmoke && IsChosen(IdleConsumers.Name) && systems.Has(parsed, "ww"))
@@ -75,6 +85,8 @@ internal static class BrokerBench
                     await using var ours = await new WwBroker(folder, WwBuild.Own).StartAsync(stop);
                     await IdleConsumers.RunAsync(ours, stop);
                 }
+
+                checkpoint?.Delete();
 
                 bool IsChosen(string name) =>
                     parsed.GetValue(only) is not [_, ..] texts || texts.Any(text => name.Contains(text, StringComparison.Ordinal));
@@ -102,10 +114,19 @@ internal static class BrokerBench
                 }
 
                 Console.Error.WriteLine("This takes about three minutes. 'bench broker' runs all installed rivals and all loads.");
-                return CompareAsync(kinds, [Floor.Name], [Load.Standard], parsed.GetValue(smoke) ? Schedule.Smoke : s_quick, stop);
+                var schedule = parsed.GetValue(smoke) ? Schedule.Smoke : s_quick;
+                return CompareAsync(kinds, [Floor.Name], [Load.Standard], schedule, checkpoint: null, stop);
             },
             "artifacts/quick.html"
         );
+    }
+
+    /// <summary>What must stay the same when a run continues. A rival's version is left out, because each version has its own column.</summary>
+    private static string Conditions(ParseResult parsed, BrokerKind[] kinds)
+    {
+        var run = AreaProcess.Begin(string.Join(' ', parsed.Tokens));
+        var built = Directory.GetFiles(AppContext.BaseDirectory, "Wetware.*.dll").Max(File.GetLastWriteTimeUtc);
+        return $"{run.Command}; {string.Join(' ', kinds.Select(static kind => kind.Name))}; {run.Versions}, built {built:O}; {run.Machine}";
     }
 
     private static async Task CompareAsync(
@@ -113,6 +134,7 @@ internal static class BrokerBench
         string[] floors,
         IEnumerable<Load> loads,
         Schedule schedule,
+        Checkpoint? checkpoint,
         CancellationToken stop
     )
     {
@@ -121,6 +143,13 @@ internal static class BrokerBench
         {
             foreach (var load in loads)
             {
+                if (checkpoint?.Find(load.Name) is { } finished)
+                {
+                    await Console.Error.WriteLineAsync($"{load.Name}: taken from the checkpoint");
+                    Array.ForEach(finished, one => comparison.Add(load.Name, one.System, one.Round));
+                    continue;
+                }
+
                 // Each load has new servers, so that its figures do not depend on the loads before it.
                 using var folder = new TemporaryFolder();
                 await using var owner = new Resources();
@@ -136,6 +165,7 @@ internal static class BrokerBench
                 }
 
                 await comparison.MeasureAsync(cells);
+                checkpoint?.Save(load.Name, comparison.RoundsOf(load.Name));
             }
         }
         finally

@@ -44,12 +44,20 @@ internal sealed class Comparison(Schedule schedule)
             foreach (var cell in cells)
             {
                 var round = await cell.RunAsync(schedule.Time);
-                _rounds.Add((cell.Load, cell.System, round));
-                _rates.Add(cell.Load, cell.System, round.Rate);
+                Add(cell.Load, cell.System, round);
                 await Console.Error.WriteLineAsync($"{cell.Load}: {cell.System}: round {number} of {schedule.Rounds}: {round.Rate:N0}/s");
             }
         }
     }
+
+    public void Add(string load, string system, Round round)
+    {
+        _rounds.Add((load, system, round));
+        _rates.Add(load, system, round.Rate);
+    }
+
+    public Checkpoint.SystemRound[] RoundsOf(string load) =>
+        [.. from one in _rounds where one.Load == load select new Checkpoint.SystemRound(one.System, one.Round)];
 
     public void Print()
     {
