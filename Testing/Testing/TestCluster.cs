@@ -24,20 +24,32 @@ public sealed class TestCluster : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("wetware-test-");
     private readonly List<WetwareOptions> _options = [];
-    private readonly List<WetwareNode> _nodes = [];
-    private readonly List<IDisposable> _ports = [];
+    private readonly SortedList<int, WetwareNode> _nodes = [];
+    private readonly Dictionary<int, (int Port, IDisposable Reservation)> _ports = [];
+
+    /// <summary>Lets several nodes start at once: it guards the changes of <see cref="_nodes"/> and <see cref="_ports"/>.</summary>
+    private readonly Lock _lock = new();
     private readonly TestNetwork _network = new();
     private readonly Dictionary<int, LoopPause> _pauses = [];
     private readonly ILoggerFactory? _logs;
     private WetwareClient? _client;
 
-    private TestCluster(ILoggerFactory? logs) => _logs = logs;
+    /// <summary>
+    /// Creates a cluster without nodes, for a test that starts each node itself. Those nodes use the production dialer, so such a cluster
+    /// has no kills, pauses or partitions. It has no <see cref="Session"/> either.
+    /// </summary>
+    internal TestCluster(WetwareOptions? common = null, ILoggerFactory? logs = null)
+    {
+        Common = common ?? WetwareOptions.Default;
+        Nodes = _nodes.Values.AsReadOnly();
+        _logs = logs;
+    }
 
     /// <summary>The nodes, including the stopped ones. A restarted node takes the place of its predecessor.</summary>
-    public IReadOnlyList<WetwareNode> Nodes => _nodes;
+    public IReadOnlyList<WetwareNode> Nodes { get; }
 
     /// <summary>The addresses for clients of the code under test.</summary>
-    public IReadOnlyList<string> Addresses => [.. _nodes.Select(static node => node.Addresses[0].ToString())];
+    public IReadOnlyList<string> Addresses => [.. Nodes.Select(static node => node.Addresses[0].ToString())];
 
     /// <summary>The options for clients of the code under test. They contain the namespace, which differs for each cluster.</summary>
     public WetwareClientOptions ClientOptions { get; private set; } = WetwareClientOptions.Default with { Held = new() };
@@ -45,7 +57,31 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>The session of a client of the cluster. It fails over to another node when the connected node stops.</summary>
     public WetwareSession Session => _client!.Session;
 
-    private IEnumerable<WetwareNode> Running => _nodes.Where((node, index) => !node.Completion.IsCompleted && !_pauses.ContainsKey(index));
+    /// <summary>The base of the options of the nodes that start next.</summary>
+    internal WetwareOptions Common { get; set; }
+
+    internal string Folder => _folder.FullName;
+
+    /// <summary>The node that has started last under a number. The cluster stops it when it is disposed.</summary>
+    internal WetwareNode this[int node]
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _nodes[node];
+            }
+        }
+        set
+        {
+            lock (_lock)
+            {
+                _nodes[node] = value;
+            }
+        }
+    }
+
+    private IEnumerable<WetwareNode> Running => Nodes.Where((node, index) => !node.Completion.IsCompleted && !_pauses.ContainsKey(index));
 
     /// <summary>
     /// Starts a cluster, and waits until all nodes and state machines are ready, and the cluster can survive the loss of any minority of
@@ -65,7 +101,8 @@ public sealed class TestCluster : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, NodesMax);
-        var cluster = new TestCluster(logs);
+        // Ports are reused, so only a unique namespace keeps the clusters of parallel tests apart.
+        var cluster = new TestCluster(WetwareOptions.Default with { Namespace = $"test-{Guid.NewGuid():N}", KeepsDates = false }, logs);
         try
         {
             await cluster.FormAsync(nodes, configure ?? (static (options, _) => options), cancellationToken).ConfigureAwait(false);
@@ -100,7 +137,7 @@ public sealed class TestCluster : IAsyncDisposable
         Resume(index);
         await _nodes[index].StopAsync(cancellationToken).ConfigureAwait(false);
         _network.Revive(index);
-        return _nodes[index] = await StartNodeAsync(_options[index], cancellationToken).ConfigureAwait(false);
+        return this[index] = await StartNodeAsync(_options[index], cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -200,11 +237,46 @@ public sealed class TestCluster : IAsyncDisposable
         }
 
         // No node remains that could take over, so a graceful stop would only wait.
-        await Task.WhenAll(_nodes.Select(static node => node.StopAsync(new CancellationToken(canceled: true)))).ConfigureAwait(false);
-        _ports.ForEach(static port => port.Dispose());
+        await Task.WhenAll(Nodes.Select(static node => node.StopAsync(new CancellationToken(canceled: true)))).ConfigureAwait(false);
+        foreach (var (_, reservation) in _ports.Values)
+        {
+            reservation.Dispose();
+        }
+
         if (Directory.Exists(_folder.FullName))
         {
             _folder.Delete(recursive: true);
+        }
+    }
+
+    internal string Data(int node) => Path.Combine(Folder, $"{node}");
+
+    internal string Address(int node) => $"/ip4/127.0.0.1/tcp/{Port(node)}";
+
+    /// <summary>A node has the same folder and address at each start. Node 0 founds the cluster, and the others join it.</summary>
+    internal WetwareOptions Options(int node) =>
+        Common with
+        {
+            DataFolder = Data(node),
+            Listen = [Address(node)],
+            FoundAfter = TimeSpan.Zero,
+            Join = node == 0 ? [] : [Address(0)],
+        };
+
+    internal bool HasStarted(int node)
+    {
+        lock (_lock)
+        {
+            return _nodes.ContainsKey(node);
+        }
+    }
+
+    /// <summary>Adds a running node under the next number. Nodes that were added otherwise must have no gaps in their numbers.</summary>
+    internal void Add(WetwareNode node)
+    {
+        lock (_lock)
+        {
+            _nodes.Add(_nodes.Count, node);
         }
     }
 
@@ -214,10 +286,28 @@ public sealed class TestCluster : IAsyncDisposable
         return loop.CallAsync(group.Id, () => loop.Groups.All.Max(one => one.ReadClock(loop.Now, floor)));
     }
 
-    private int IndexOf(WetwareNode node) =>
-        _nodes.FindIndex(one => one.Peer == node.Peer) is >= 0 and var index
+    private int Port(int node)
+    {
+        lock (_lock)
+        {
+            if (!_ports.TryGetValue(node, out var reserved))
+            {
+                reserved.Reservation = Ports.Reserve(out reserved.Port);
+                _ports.Add(node, reserved);
+            }
+
+            return reserved.Port;
+        }
+    }
+
+    private int IndexOf(WetwareNode node)
+    {
+        // A fault would have no effect on a node that a test has started itself, because it does not use the test network.
+        Invariant.Check(_options.Count == _nodes.Count);
+        return Nodes.ToList().FindIndex(one => one.Peer == node.Peer) is >= 0 and var index
             ? index
             : throw new ArgumentException("the node is not part of this cluster", nameof(node));
+    }
 
     private void Resume(int index)
     {
@@ -237,29 +327,13 @@ public sealed class TestCluster : IAsyncDisposable
 
     private async Task FormAsync(int count, Func<WetwareOptions, int, WetwareOptions> configure, CancellationToken cancellationToken)
     {
-        // Ports are reused, so only a unique namespace keeps the clusters of parallel tests apart.
-        var common = WetwareOptions.Default with
-        {
-            Namespace = $"test-{Guid.NewGuid():N}",
-            FoundAfter = TimeSpan.Zero,
-            KeepsDates = false,
-        };
         for (var i = 0; i < count; i++)
         {
-            // Reserve the port first: other nodes dial this node before its start returns.
-            _ports.Add(Ports.Reserve(out var port));
-            _network.Add(i, port);
-            var options = configure(
-                common with
-                {
-                    DataFolder = Path.Combine(_folder.FullName, $"{i}"),
-                    Listen = [$"/ip4/127.0.0.1/tcp/{port}"],
-                    Join = Addresses,
-                },
-                i
-            );
+            // Register the port first: other nodes dial this node before its start returns.
+            _network.Add(i, Port(i));
+            var options = configure(Options(i) with { Join = Addresses }, i);
             options = options with { Network = _network.Of(i) };
-            _nodes.Add(await StartNodeAsync(options, cancellationToken).ConfigureAwait(false));
+            this[i] = await StartNodeAsync(options, cancellationToken).ConfigureAwait(false);
             foreach (var address in _nodes[i].Addresses.Select(Endpoints.ToEndPoint).OfType<IPEndPoint>())
             {
                 _network.Add(i, address.Port);
@@ -270,19 +344,19 @@ public sealed class TestCluster : IAsyncDisposable
 
         // With an even number of nodes, one may stay a learner.
         var voters = (_options.Count(static options => options.Votes) - 1) | 1;
-        await WaitAsync($"{voters} voters", () => _nodes.TrueForAll(IsSettled), cancellationToken).ConfigureAwait(false);
+        await WaitAsync($"{voters} voters", () => Nodes.All(IsSettled), cancellationToken).ConfigureAwait(false);
         if (voters > 1)
         {
             // Until the joint configuration ends, a quorum still needs the first node. So commit a command: it follows the entry that ends
             // the joint configuration.
             await _nodes[0].Session.Queues.Commands.ExecuteAsync(QueueCommand.Tick, cancellationToken).ConfigureAwait(false);
-            foreach (var consensus in _nodes.Select(static node => node.Consensus))
+            foreach (var consensus in Nodes.Select(static node => node.Consensus))
             {
                 await consensus.Loop.ReadAsync(consensus.Group.Id, s_patience, null).ConfigureAwait(false);
             }
         }
 
-        await ClusterMachines.WaitUntilPlacedAsync(_nodes, s_patience, cancellationToken).ConfigureAwait(false);
+        await ClusterMachines.WaitUntilPlacedAsync(Nodes, s_patience, cancellationToken).ConfigureAwait(false);
         ClientOptions = ClientOptions with
         {
             Namespace = _options[0].Namespace,

@@ -5,6 +5,7 @@ using Wetware.Core.Identity;
 using Wetware.Host.Sessions;
 using Wetware.Host.Tests.Hosting;
 using Wetware.Protocol.Routing;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -13,7 +14,7 @@ namespace Wetware.Host.Tests.Admission;
 [Simulated]
 public sealed class AdmissionTests : IAsyncDisposable
 {
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -95,7 +96,7 @@ public sealed class AdmissionTests : IAsyncDisposable
     [Fact]
     public async Task A_new_member_heeds_revocations_before_it_has_the_state()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default with { SnapshotBytesPerSecond = 1 << 20 });
+        await using var cluster = new TestCluster(WetwareOptions.Default with { SnapshotBytesPerSecond = 1 << 20 });
         var (before, during) = (cluster.Identity("before", "admin"), cluster.Identity("during", "admin"));
         await using var one = await cluster.StartClosedAsync("one");
 

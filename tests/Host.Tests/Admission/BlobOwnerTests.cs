@@ -7,6 +7,7 @@ using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -17,7 +18,7 @@ public sealed class BlobOwnerTests
     [Long]
     public async Task A_client_neither_removes_nor_crowds_out_the_blobs_of_another()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default with { BlobBytesMax = 2 << 20 });
+        await using var cluster = new TestCluster(WetwareOptions.Default with { BlobBytesMax = 2 << 20 });
         await using var node = await cluster.StartClosedAsync("one");
         await using var one = await ClosedNodes.ConnectAsync(node, cluster.Identity("owner", "client").File);
         await using var two = await ClosedNodes.ConnectAsync(node, cluster.Identity("other", "client").File);
@@ -46,7 +47,7 @@ public sealed class BlobOwnerTests
     [Fact]
     public async Task Many_searches_of_one_client_at_a_silent_node_leave_turns_to_others()
     {
-        await using var cluster = new LocalCluster();
+        await using var cluster = new TestCluster();
         var (folder, cid) = (new BlockFolder(cluster.Folder, 1 << 20), Cid.Of([1]));
         var silent = new SilentHosts(cluster.Authority.Peer);
         var rights = new SessionRights(cluster.Authority.Peer, SessionGrant.All, "the test");

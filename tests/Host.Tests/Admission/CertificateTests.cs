@@ -3,13 +3,14 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Protocol.Health;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>The time that certificates have left, and what a node accepts as a renewal. The drills of the simulator have the rest.</summary>
 public sealed class CertificateTests : IAsyncDisposable
 {
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

@@ -3,23 +3,30 @@ using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Protocol.Routing;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
-/// <summary>Issues certificates for a <see cref="LocalCluster"/>, and starts nodes and clients with them.</summary>
+/// <summary>Issues certificates for a <see cref="TestCluster"/>, and starts nodes and clients with them.</summary>
 internal static class ClosedNodes
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
+    extension(TestCluster cluster)
+    {
+        /// <summary>The key that signs certificates. It is stored in the cluster's folder at its first use.</summary>
+        public PeerKey Authority => IdentityFile.LoadOrCreate(Path.Combine(cluster.Folder, "cluster-authority.pem"));
+    }
+
     /// <summary>Makes a key and its certificate, as 'ww auth issue' does.</summary>
-    public static (string File, PeerId Peer) Identity(this LocalCluster cluster, string name, params string[] roles) =>
+    public static (string File, PeerId Peer) Identity(this TestCluster cluster, string name, params string[] roles) =>
         cluster.Identity(name, KeyKind.Ecdsa, cluster.Authority, roles);
 
     /// <summary>Makes a key if it does not exist, and a certificate of any authority.</summary>
     public static (string File, PeerId Peer) Identity(
-        this LocalCluster cluster,
+        this TestCluster cluster,
         string name,
         KeyKind kind,
         PeerKey authority,
@@ -34,12 +41,12 @@ internal static class ClosedNodes
         return (file, key.Peer);
     }
 
-    public static Task<WetwareNode> StartClosedAsync(this LocalCluster cluster, string name, params WetwareNode[] join) =>
+    public static Task<WetwareNode> StartClosedAsync(this TestCluster cluster, string name, params WetwareNode[] join) =>
         cluster.StartClosedAsync(name, policy: null, cluster.Authority, join);
 
     /// <summary>Starts a node that trusts an authority, by default the cluster's. A new folder gets a certificate first.</summary>
-    public static Task<WetwareNode> StartClosedAsync(
-        this LocalCluster cluster,
+    public static async Task<WetwareNode> StartClosedAsync(
+        this TestCluster cluster,
         string name,
         string? policy,
         PeerKey? authority = null,
@@ -54,6 +61,7 @@ internal static class ClosedNodes
 
         var options = cluster.Common with
         {
+            DataFolder = Path.Combine(cluster.Folder, name),
             Authority = authority.Peer.ToString(),
             Join = [.. join.Select(static node => node.Addresses[0].ToString())],
             JoinTimeout = TimeSpan.FromSeconds(20),
@@ -61,7 +69,9 @@ internal static class ClosedNodes
             // Every cluster mixes the providers, unless WW_CRYPTO forces the managed one.
             Crypto = join.Length > 0 ? CryptoProvider.Managed : cluster.Common.Crypto,
         };
-        return cluster.StartNamedAsync(name, options);
+        var started = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        cluster.Add(started);
+        return started;
     }
 
     public static Task<WetwareClient> ConnectAsync(WetwareNode node, string? identity) =>

@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Host.Tests.Processes;
 using Wetware.Protocol.Crawls;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -13,7 +14,7 @@ public sealed class CrawlRightsTests
     [Fact]
     public async Task A_client_reaches_neither_programs_nor_the_inner_network_nor_the_crawls_of_others()
     {
-        await using var cluster = new LocalCluster();
+        await using var cluster = new TestCluster();
         var policy = Path.Combine(cluster.Folder, "policy.toml");
         await File.WriteAllTextAsync(policy, "[role.spider]\ncrawls = true", Limit);
         await using var node = await cluster.StartClosedAsync("one", policy);

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -12,7 +13,7 @@ public sealed class DeadLetterQuotaTests
     [Fact]
     public async Task A_tenant_pays_for_its_own_letters_in_a_shared_queue()
     {
-        await using var cluster = new LocalCluster();
+        await using var cluster = new TestCluster();
         var policy = Path.Combine(cluster.Folder, "policy.toml");
         await File.WriteAllTextAsync(policy, "[role.shop]\nqueues = { publish = 'shop', bytes-max = '10KiB' }", Limit);
         await using var node = await cluster.StartClosedAsync("one", policy);

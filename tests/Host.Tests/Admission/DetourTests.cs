@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Tests.Processes;
 using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -13,7 +14,7 @@ namespace Wetware.Host.Tests.Admission;
 public sealed class DetourTests : IAsyncDisposable
 {
     private const string Policy = "[role.shop]\nqueues = [\"orders/*\"]\nprocesses = true";
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

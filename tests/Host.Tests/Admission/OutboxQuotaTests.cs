@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -11,7 +12,7 @@ public sealed class OutboxQuotaTests
     [Fact]
     public async Task A_tenant_pays_for_the_messages_that_wait_for_its_queue()
     {
-        await using var cluster = new LocalCluster();
+        await using var cluster = new TestCluster();
         var policy = Path.Combine(cluster.Folder, "policy.toml");
         await File.WriteAllTextAsync(policy, "[role.shop]\nqueues = { publish = 'shop/*', bytes-max = '10KiB' }", Limit);
         await using var node = await cluster.StartClosedAsync("one", policy);

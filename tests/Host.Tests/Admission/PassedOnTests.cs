@@ -4,6 +4,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -12,7 +13,7 @@ namespace Wetware.Host.Tests.Admission;
 /// </summary>
 public sealed class PassedOnTests : IAsyncDisposable
 {
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

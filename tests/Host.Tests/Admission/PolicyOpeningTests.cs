@@ -2,6 +2,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Access;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -10,7 +11,7 @@ public sealed class PolicyOpeningTests : IAsyncDisposable
 {
     private const string Tenants = "[role.shop]\nqueues = ['shop/*']\n";
 
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

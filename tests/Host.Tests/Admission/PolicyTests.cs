@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Protocol.Queues;
 using Wetware.Protocol.Routing;
 using Wetware.Protocol.Wire;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -27,7 +28,7 @@ public sealed class PolicyTests : IAsyncDisposable
         queues = { publish = "shop/*", consume = "shop/*", write = ["shop/*", "shop/k*", "consumers/*"], bytes-max = "10KiB" }
         """;
 
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

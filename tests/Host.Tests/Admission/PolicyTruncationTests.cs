@@ -9,6 +9,7 @@ using Wetware.Host.Platform.Storage;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Changes;
+using Wetware.Testing;
 using Property = Wetware.Testing.Property;
 
 namespace Wetware.Host.Tests.Admission;
@@ -34,7 +35,7 @@ public sealed class PolicyTruncationTests : IAsyncDisposable
 
     private static readonly Encoding[] s_encodings = [new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode];
 
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

@@ -1,6 +1,7 @@
 using Wetware.Client.Identity;
 using Wetware.Host.Backup;
 using Wetware.Host.Platform.Storage;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -25,7 +26,7 @@ public sealed class ProtectedFolderTests
     [Long]
     public async Task A_verification_names_each_missing_one()
     {
-        await using var cluster = new LocalCluster();
+        await using var cluster = new TestCluster();
         var folder = Path.Combine(cluster.Folder, "one");
         string[] files =
         [

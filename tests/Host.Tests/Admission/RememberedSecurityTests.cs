@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Access;
 using Wetware.Host.Backup;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
@@ -11,7 +12,7 @@ namespace Wetware.Host.Tests.Admission;
 [Simulated]
 public sealed class RememberedSecurityTests : IAsyncDisposable
 {
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 

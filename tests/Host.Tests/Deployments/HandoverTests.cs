@@ -9,7 +9,7 @@ namespace Wetware.Host.Tests.Deployments;
 [Simulated]
 public sealed class HandoverTests : IAsyncDisposable
 {
-    private readonly LocalCluster _copies = HostedNodes.NewCluster();
+    private readonly HostedNodes _copies = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -21,7 +21,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [InlineData(1, true)]
     public async Task A_surge_deployment_replaces_all_copies(int count, bool leaves)
     {
-        _copies.Common = _copies.Common with { LeaveOnStop = leaves };
+        _copies.Cluster.Common = _copies.Cluster.Common with { LeaveOnStop = leaves };
         await _copies.UpAsync([.. Enumerable.Range(0, count)]);
         for (var old = 0; old < count; old++)
         {
@@ -39,7 +39,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [InlineData(true)]
     public async Task The_groups_of_queues_survive_a_surge_deployment(bool leaves)
     {
-        _copies.Common = _copies.Common with { LeaveOnStop = leaves, Machines = [] };
+        _copies.Cluster.Common = _copies.Cluster.Common with { LeaveOnStop = leaves, Machines = [] };
         await _copies.UpAsync(0, 1, 2);
         await _copies[0].Session.Groups.GrowAsync(4, replicas: 3, TimeSpan.FromMinutes(1), Limit);
         for (var old = 0; old < 3; old++)
@@ -57,7 +57,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [Fact]
     public async Task Copies_that_leave_scale_from_one_to_five_and_back_and_can_return()
     {
-        _copies.Common = _copies.Common with { LeaveOnStop = true };
+        _copies.Cluster.Common = _copies.Cluster.Common with { LeaveOnStop = true };
         await _copies.UpAsync(0, 1, 2, 3, 4);
         Assert.Equal(5, _copies[4].Groups[0].Voters.Length);
         await _copies[4].Session.DoAsync("add 1");
@@ -95,7 +95,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [Fact]
     public async Task A_handover_that_runs_out_of_time_says_what_is_at_risk()
     {
-        _copies.Common = _copies.Common with { LeaveOnStop = true, SnapshotBytesPerSecond = 1 << 20 };
+        _copies.Cluster.Common = _copies.Cluster.Common with { LeaveOnStop = true, SnapshotBytesPerSecond = 1 << 20 };
         await _copies.UpAsync(0);
         await _copies[0].Session.GrowAsync(60000000);
         await _copies.StartCopyAsync(1);
@@ -110,7 +110,7 @@ public sealed class HandoverTests : IAsyncDisposable
     [Fact]
     public async Task A_scale_in_that_keeps_its_voters_is_a_warning_and_so_is_the_stop_that_costs_the_majority()
     {
-        _copies.Common = _copies.Common with { Machines = [] };
+        _copies.Cluster.Common = _copies.Cluster.Common with { Machines = [] };
         await _copies.UpAsync(0, 1, 2, 3, 4);
         await _copies.UntilAsync(() => Enumerable.Range(0, 5).All(copy => _copies[copy].Groups[0] is { Voters.Length: 5, IsJoint: false }));
         await _copies.StopAsync(3, 4);

@@ -9,7 +9,7 @@ namespace Wetware.Host.Tests.Deployments;
 [Simulated]
 public sealed class ReadinessTests : IAsyncDisposable
 {
-    private readonly LocalCluster _copies = HostedNodes.NewCluster();
+    private readonly HostedNodes _copies = new();
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -18,7 +18,7 @@ public sealed class ReadinessTests : IAsyncDisposable
     [Fact]
     public async Task A_copy_with_a_new_disk_is_ready_only_with_its_data_and_its_votes()
     {
-        _copies.Common = _copies.Common with { SnapshotBytesPerSecond = 2 << 20 };
+        _copies.Cluster.Common = _copies.Cluster.Common with { SnapshotBytesPerSecond = 2 << 20 };
         await _copies.UpAsync(0, 1, 2);
         await _copies[0].Session.Groups.GrowAsync(3, replicas: 3, TimeSpan.FromMinutes(1), Limit);
         await _copies[0].Session.GrowAsync(4000000);
@@ -27,7 +27,7 @@ public sealed class ReadinessTests : IAsyncDisposable
         {
             var former = _copies.IdOf(copy);
             await _copies.StopAsync(copy);
-            Directory.Delete(_copies.Data(copy), recursive: true);
+            Directory.Delete(_copies.Cluster.Data(copy), recursive: true);
             await _copies.UpAsync(copy);
             Assert.Equal(3, _copies[copy].Groups.Count(group => group.Voters.Contains(group.Node) && !group.Voters.Contains(former)));
         }
@@ -40,7 +40,7 @@ public sealed class ReadinessTests : IAsyncDisposable
     {
         using var created = new ManualResetEventSlim();
         await _copies.UpAsync(0, 1, 2);
-        _copies.Common = _copies.Common.Hosting(() =>
+        _copies.Cluster.Common = _copies.Cluster.Common.Hosting(() =>
         {
             created.Wait(CancellationToken.None);
             return new ScriptedMachine();
@@ -57,10 +57,10 @@ public sealed class ReadinessTests : IAsyncDisposable
     [InlineData(true)]
     public async Task A_rollback_after_the_switch_stops_at_its_first_copy(bool hasNewDisk)
     {
-        _copies.Common = _copies.Common.Hosting(version: 2);
+        _copies.Cluster.Common = _copies.Cluster.Common.Hosting(version: 2);
         await _copies.UpAsync(0, 1, 2);
         await _copies.StopAsync(hasNewDisk ? [] : [0]);
-        _copies.Common = _copies.Common.Hosting(version: 1);
+        _copies.Cluster.Common = _copies.Cluster.Common.Hosting(version: 1);
         var copy = hasNewDisk ? 3 : 0;
         await _copies.StartCopyAsync(copy);
         await _copies.UntilAsync(async () =>
@@ -75,7 +75,7 @@ public sealed class ReadinessTests : IAsyncDisposable
     public async Task A_running_copy_turns_unready_while_its_machine_works_elsewhere()
     {
         await _copies.UpAsync(0);
-        _copies.Common = _copies.Common.Hosting(static () => new ScriptedMachine { Throws = true });
+        _copies.Cluster.Common = _copies.Cluster.Common.Hosting(static () => new ScriptedMachine { Throws = true });
         await _copies.UpAsync(1, 2);
         await _copies[0].Session.DoAsync("poison");
         await _copies.UntilAsync(() => !_copies[1].IsReady && !_copies[2].IsReady);

@@ -7,7 +7,7 @@ public class CurrentFormatTests
     [Fact]
     public async Task The_format_of_a_new_cluster_and_each_earlier_one_have_a_fixture()
     {
-        await using var cluster = await LocalCluster.MeetAsync(1);
+        await using var cluster = await ClusterSteps.MeetAsync(1);
         await cluster.Nodes[0].WhenReadyAsync(TestContext.Current.CancellationToken);
         await cluster.Nodes[0].StopAsync(TestContext.Current.CancellationToken);
         var current = ItemText.FormatOf(Path.Combine(cluster.Folder, "0"));

@@ -3,6 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Backup;
 using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Groups;
 
@@ -138,12 +139,12 @@ public sealed class GroupTests
     [Fact]
     public async Task A_sleeping_group_refills_a_disk_from_before_it_and_leaves_a_removed_member()
     {
-        await using var cluster = new LocalCluster(s_options);
+        await using var cluster = new TestCluster(s_options);
         await cluster.FoundAsync();
         await cluster.StopAsync(2);
         var old = Directory.CreateDirectory(cluster.Data(3)).FullName;
         Array.ForEach(Directory.GetFiles(cluster.Log(2)), file => File.Copy(file, Path.Combine(old, Path.GetFileName(file))));
-        await cluster.StartAsync(2);
+        await cluster.StartNodesAsync(2);
         await cluster.WholeAsync();
         var session = cluster[0].Session;
         await session.Groups.GrowAsync(2, 3, s_patience, Limit);
@@ -152,7 +153,7 @@ public sealed class GroupTests
         await cluster.StopAsync(2);
         Directory.Delete(cluster.Log(2), recursive: true);
         Directory.Move(old, cluster.Log(2));
-        await cluster.StartAsync(2);
+        await cluster.StartNodesAsync(2);
         await cluster.UntilAsync(2, _ => cluster[2].Groups is [_, { IsReady: true }]);
         Assert.NotNull(await cluster[2].Session.Keys.In(new(2)).GetAsync("k", Limit));
 
@@ -165,7 +166,7 @@ public sealed class GroupTests
 
         await cluster.StopAsync(2);
         await session.Members.RemoveAsync(third, s_patience, Limit);
-        await cluster.StartAsync(2);
+        await cluster.StartNodesAsync(2);
         await cluster.UntilAsync(2, _ => cluster[2].Consensus.Loop.Find(new(2)) is null);
     }
 
@@ -260,7 +261,7 @@ public sealed class GroupTests
     [Fact]
     public async Task Queries_to_a_group_without_a_quorum_do_not_delay_those_to_other_groups()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default with { ProposalTimeout = TimeSpan.FromSeconds(40) });
+        await using var cluster = new TestCluster(WetwareOptions.Default with { ProposalTimeout = TimeSpan.FromSeconds(40) });
         await cluster.FoundAsync();
         var session = cluster[0].Session;
         var fourth = cluster.Options(1) with { DataFolder = cluster.Data(3), Listen = WetwareOptions.Default.Listen };
@@ -285,9 +286,9 @@ public sealed class GroupTests
     private static async Task<IReadOnlyList<string>> SplitAsync(WetwareSession session, ulong group, SplitOptions options) =>
         (await session.Groups.SplitAsync(new(group), options, s_patience, Limit)).Queues;
 
-    private static async Task<LocalCluster> StartAsync(int nodes)
+    private static async Task<TestCluster> StartAsync(int nodes)
     {
-        var cluster = await LocalCluster.MeetAsync(nodes, s_options);
+        var cluster = await ClusterSteps.MeetAsync(nodes, s_options);
         await Task.WhenAll(cluster.Nodes.Select(static node => node.WhenReadyAsync(Limit))).WaitAsync(s_patience, Limit);
         await cluster.Nodes[0].Session.Groups.GrowAsync(3, 3, s_patience, Limit);
         return cluster;

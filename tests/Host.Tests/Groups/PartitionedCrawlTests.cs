@@ -26,7 +26,7 @@ public sealed class PartitionedCrawlTests
     {
         Assert.SkipWhen(OperatingSystem.IsMacOS(), "the system has only one loopback address");
         await using var site = await SiteAsync();
-        await using var cluster = await LocalCluster.MeetAsync(1, WetwareOptions.Default with { FoundAfter = TimeSpan.Zero });
+        await using var cluster = await ClusterSteps.MeetAsync(1, WetwareOptions.Default with { FoundAfter = TimeSpan.Zero });
         var (node, crawls) = (cluster.Nodes[0], cluster.Nodes[0].Session.Crawls);
         var request = new CrawlRequest([UrlOf("page", 0)])
         {

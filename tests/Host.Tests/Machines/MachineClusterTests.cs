@@ -1,6 +1,7 @@
 using System.Globalization;
 using Wetware.Client;
 using Wetware.Protocol.Machines;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Machines;
 
@@ -9,7 +10,7 @@ namespace Wetware.Host.Tests.Machines;
 [Simulated]
 public sealed class MachineClusterTests : IAsyncDisposable
 {
-    private readonly LocalCluster _cluster = new(WetwareOptions.Default with { SnapshotEntries = 100 });
+    private readonly TestCluster _cluster = new(WetwareOptions.Default with { SnapshotEntries = 100 });
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -18,9 +19,9 @@ public sealed class MachineClusterTests : IAsyncDisposable
     [Fact]
     public async Task A_rolling_deployment_under_load_loses_and_repeats_nothing_and_switches_after_the_last_member()
     {
-        await _cluster.StartAsync(0, _cluster.Options(0).Hosting(Sound));
-        await _cluster.StartAsync(1, _cluster.Options(1).Hosting(Sound));
-        await _cluster.StartAsync(2);
+        await _cluster.StartNodeAsync(0, _cluster.Options(0).Hosting(Sound));
+        await _cluster.StartNodeAsync(1, _cluster.Options(1).Hosting(Sound));
+        await _cluster.StartNodesAsync(2);
         await _cluster.WholeAsync();
 
         // A node without the machine can call it, and gets no replica.
@@ -28,7 +29,7 @@ public sealed class MachineClusterTests : IAsyncDisposable
         var two = await _cluster[2].Session.UntilAsync(static machine => IsWhole(machine, 2));
         Assert.DoesNotContain(_cluster[2].Groups[0].Node, two.Replicas.Select(static replica => replica.Node));
         await _cluster.StopAsync(2);
-        await _cluster.StartAsync(2, _cluster.Options(2).Hosting(Sound));
+        await _cluster.StartNodeAsync(2, _cluster.Options(2).Hosting(Sound));
         await _cluster[0].Session.UntilAsync(static machine => IsWhole(machine, 3));
 
         // A new replica is a learner at first. Until all three vote, the group cannot lose one.
@@ -52,7 +53,7 @@ public sealed class MachineClusterTests : IAsyncDisposable
             // The build with version 2 still behaves like version 1.
             Assert.Equal(added.ToString(CultureInfo.InvariantCulture), await _cluster[(node + 1) % 3].Session.SumAsync());
             Assert.Equal(1, (await client.Session.UntilAsync(static _ => true)).Version);
-            await _cluster.StartAsync(node, _cluster.Options(node).Hosting(Sound, version: 2));
+            await _cluster.StartNodeAsync(node, _cluster.Options(node).Hosting(Sound, version: 2));
             await client.Session.UntilAsync(static machine => IsWhole(machine, 3));
         }
 
@@ -62,7 +63,7 @@ public sealed class MachineClusterTests : IAsyncDisposable
 
         // Which check detects the wrong digest depends on whether the node's snapshot contains the machine's state or only log entries.
         await _cluster.StopAsync(2);
-        await _cluster.StartAsync(2, _cluster.Options(2).Hosting(Drifting, version: 2));
+        await _cluster.StartNodeAsync(2, _cluster.Options(2).Hosting(Drifting, version: 2));
         await client.Session.UntilAsync(static machine =>
             machine.Replicas.Any(static one => one.Trouble.Contains("digest", StringComparison.Ordinal))
         );

@@ -6,6 +6,7 @@ using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Platform.Budget;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol.Machines;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Machines;
 
@@ -13,7 +14,7 @@ namespace Wetware.Host.Tests.Machines;
 [Simulated]
 public sealed class MachineLimitTests : IAsyncDisposable
 {
-    private readonly LocalCluster _cluster = new(
+    private readonly TestCluster _cluster = new(
         WetwareOptions.Default with
         {
             RaftTick = TimeSpan.FromMilliseconds(20),
@@ -150,7 +151,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
     private async Task StartAsync(WetwareOptions options)
     {
         await _cluster.StopAsync(0);
-        await _cluster.StartAsync(0, options);
+        await _cluster.StartNodeAsync(0, options);
         await _cluster[0].WhenReadyAsync(Limit);
     }
 }

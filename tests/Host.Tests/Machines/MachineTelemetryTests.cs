@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Machines;
 
@@ -11,7 +12,7 @@ namespace Wetware.Host.Tests.Machines;
 [Collection(nameof(MachineTelemetryTests))]
 public sealed class MachineTelemetryTests : IAsyncDisposable
 {
-    private readonly LocalCluster _cluster = new(WetwareOptions.Default with { RaftTick = TimeSpan.FromMilliseconds(20) });
+    private readonly TestCluster _cluster = new(WetwareOptions.Default with { RaftTick = TimeSpan.FromMilliseconds(20) });
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
@@ -35,7 +36,7 @@ public sealed class MachineTelemetryTests : IAsyncDisposable
         meters.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Add(instrument, value, tags));
         meters.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Add(instrument, value, tags));
         meters.Start();
-        await _cluster.StartAsync(
+        await _cluster.StartNodeAsync(
             0,
             _cluster.Options(0) with
             {

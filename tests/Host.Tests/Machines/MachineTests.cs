@@ -7,6 +7,7 @@ using Wetware.Host.Backup;
 using Wetware.Host.Hosting;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Machines;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Machines;
 
@@ -14,7 +15,7 @@ namespace Wetware.Host.Tests.Machines;
 [Simulated]
 public sealed class MachineTests : IAsyncDisposable
 {
-    private readonly LocalCluster _cluster = new(
+    private readonly TestCluster _cluster = new(
         WetwareOptions.Default with
         {
             RaftTick = TimeSpan.FromMilliseconds(20),
@@ -206,7 +207,7 @@ public sealed class MachineTests : IAsyncDisposable
     private async Task StartAsync(WetwareOptions options)
     {
         await _cluster.StopAsync(0);
-        await _cluster.StartAsync(0, options);
+        await _cluster.StartNodeAsync(0, options);
         await _cluster[0].WhenReadyAsync(Limit);
     }
 

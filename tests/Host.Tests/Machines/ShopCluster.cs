@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Machines;
 
@@ -11,7 +12,7 @@ public abstract class ShopCluster : IAsyncDisposable
 {
     private protected static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    private protected LocalCluster Nodes { get; } = new(WetwareOptions.Default with { SnapshotEntries = 100 });
+    private protected TestCluster Nodes { get; } = new(WetwareOptions.Default with { SnapshotEntries = 100 });
 
     private protected WetwareSession Session => Nodes[0].Session;
 
@@ -29,7 +30,7 @@ public abstract class ShopCluster : IAsyncDisposable
     private protected async Task DeployAsync(MachineRegistration? machine, int node = 0, Release? release = null)
     {
         await Nodes.StopAsync(node);
-        await Nodes.StartAsync(
+        await Nodes.StartNodeAsync(
             node,
             Nodes.Options(node) with
             {

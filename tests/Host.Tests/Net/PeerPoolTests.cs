@@ -17,7 +17,7 @@ public sealed class PeerPoolTests
     [Fact]
     public async Task A_call_that_starts_on_a_replaced_connection_fails_as_disconnected()
     {
-        await using var cluster = await LocalCluster.MeetAsync(1);
+        await using var cluster = await ClusterSteps.MeetAsync(1);
         using var key = PeerKey.Create();
         await using var pool = PoolOf(key);
         var node = cluster.Nodes[0];
@@ -43,7 +43,7 @@ public sealed class PeerPoolTests
     [Long]
     public async Task One_connection_to_a_relay_leads_to_several_peers()
     {
-        await using var cluster = await LocalCluster.MeetAsync(3);
+        await using var cluster = await ClusterSteps.MeetAsync(3);
         using var key = PeerKey.Create();
         await using var pool = PoolOf(key);
         var relay = cluster.Nodes[0];

@@ -3,6 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Tests.Admission;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Net;
 
@@ -130,7 +131,7 @@ public sealed class ProviderTests
     [Long]
     public async Task A_closed_cluster_admits_replicates_gossips_and_revokes(CryptoProvider first, CryptoProvider second)
     {
-        await using var cluster = new LocalCluster();
+        await using var cluster = new TestCluster();
         await using var one = await StartAsync("one", first);
         await using var two = await StartAsync("two", TlsTests.Supported(second), one);
         await ClosedNodes.UntilAsync(one, 2);

@@ -21,7 +21,7 @@ public sealed class RelayTests
     [Long]
     public async Task A_client_reaches_a_node_through_a_relay_and_both_prove_their_identity(bool isInsecure)
     {
-        await using var cluster = await LocalCluster.MeetAsync(2, WetwareOptions.Default with { Insecure = isInsecure });
+        await using var cluster = await ClusterSteps.MeetAsync(2, WetwareOptions.Default with { Insecure = isInsecure });
         await using var client = await ConnectAsync(cluster.Nodes[0], cluster.Nodes[1].Peer, isInsecure);
         Assert.Equal(cluster.Nodes[1].Peer, client.Session.Peer);
 
@@ -39,7 +39,7 @@ public sealed class RelayTests
     [Fact]
     public async Task A_relay_leads_to_peers_of_its_cluster_only()
     {
-        await using var cluster = await LocalCluster.MeetAsync(1);
+        await using var cluster = await ClusterSteps.MeetAsync(1);
         using var stranger = Core.Identity.PeerKey.Create();
         var failure = await Assert.ThrowsAnyAsync<WetwareException>(() => ConnectAsync(cluster.Nodes[0], stranger.Peer, isInsecure: false));
         Assert.Contains("no such peer in the cluster", failure.Message, StringComparison.Ordinal);
@@ -48,7 +48,7 @@ public sealed class RelayTests
     [Fact]
     public async Task A_relay_requires_permission()
     {
-        await using var cluster = await LocalCluster.MeetAsync(1, WetwareOptions.Default with { SessionPolicy = new WithoutRelay() });
+        await using var cluster = await ClusterSteps.MeetAsync(1, WetwareOptions.Default with { SessionPolicy = new WithoutRelay() });
         var failure = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             ConnectAsync(cluster.Nodes[0], cluster.Nodes[0].Peer, isInsecure: false)
         );
@@ -58,7 +58,7 @@ public sealed class RelayTests
     [Fact]
     public async Task A_client_with_all_its_circuits_leaves_others_a_way_to_a_node_behind_the_relay()
     {
-        await using var cluster = await LocalCluster.MeetAsync(1);
+        await using var cluster = await ClusterSteps.MeetAsync(1);
         var relay = cluster.Nodes[0];
         var options = WetwareOptions.Default with
         {

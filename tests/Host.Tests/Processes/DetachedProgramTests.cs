@@ -84,7 +84,7 @@ public sealed class DetachedProgramTests
     [Fact]
     public async Task Bad_programs_are_refused_and_a_full_folder_harms_no_other()
     {
-        await using var cluster = new LocalCluster(new() { Processes = new() { FolderBytesMax = 128 << 10 } });
+        await using var cluster = new TestCluster(new() { Processes = new() { FolderBytesMax = 128 << 10 } });
         await using var node = await cluster.StartClosedAsync("one");
         await node.WhenReadyAsync();
         var programs = node.Session.Programs;
@@ -119,7 +119,7 @@ public sealed class DetachedProgramTests
     public async Task A_program_follows_the_rights_and_the_quota_of_its_owner()
     {
         const string Policy = "[role.shop]\ndetach = true\nprocesses = { count-max = 1 }\n";
-        await using var cluster = new LocalCluster();
+        await using var cluster = new TestCluster();
         await using var node = await cluster.StartClosedAsync("one");
         await node.WhenReadyAsync();
         var (programs, identity) = (node.Session.Programs, cluster.Identity("owner", "shop"));

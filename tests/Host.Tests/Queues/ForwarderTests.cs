@@ -15,7 +15,7 @@ public sealed class ForwarderTests
     [Fact]
     public async Task Commands_that_share_requests_take_effect_once_and_in_their_order()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2);
+        await using var cluster = await ClusterSteps.MeetAsync(2);
         await using var client = await WetwareClient.ConnectAsync(
             [cluster.Nodes[1].Addresses[0].ToString()],
             WetwareClientOptions.Default,

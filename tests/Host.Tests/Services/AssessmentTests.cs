@@ -8,6 +8,7 @@ using Wetware.Host.Tests.Processes;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Health;
+using Wetware.Testing;
 using Wetware.Testing.Deterministic.Scenarios;
 
 namespace Wetware.Host.Tests.Services;
@@ -18,7 +19,7 @@ public sealed class AssessmentTests : IAsyncDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
-    private readonly LocalCluster _cluster = new();
+    private readonly TestCluster _cluster = new();
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 

@@ -17,7 +17,7 @@ public class BlobTests
     [Long]
     public async Task A_pinned_program_outlives_damage_and_its_holder_and_runs_by_its_id()
     {
-        await using var cluster = await LocalCluster.MeetAsync(3, othersVote: false);
+        await using var cluster = await ClusterSteps.MeetAsync(3, othersVote: false);
         var (session, program) = (cluster.Nodes[0].Session, Roms.Padded(Roms.Worker, (3 * Block) + 5));
         var reports = new List<(long Done, long Total)>();
         var blobs = session.Blobs.WithProgress((done, total) => reports.Add((done, total)));

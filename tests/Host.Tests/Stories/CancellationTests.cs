@@ -27,7 +27,7 @@ public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNod
     [Fact]
     public async Task A_token_ends_a_read_of_an_embedded_node_that_has_no_quorum()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2, WetwareOptions.Default with { ProposalTimeout = 4 * s_patience });
+        await using var cluster = await ClusterSteps.MeetAsync(2, WetwareOptions.Default with { ProposalTimeout = 4 * s_patience });
         var (node, keys) = (cluster.Nodes[0], cluster.Nodes[0].Session.Keys);
         for (var changed = node.GroupsChanged; node.Groups[0].Voters.Length < 2; changed = node.GroupsChanged)
         {

@@ -5,6 +5,7 @@ using Wetware.Host.Backup;
 using Wetware.Host.Services.Crawling;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -29,7 +30,7 @@ public sealed class DamageTests
     [Fact]
     public async Task The_scrubber_heals_a_different_message_on_each_of_three_nodes()
     {
-        await using var cluster = new LocalCluster(s_options);
+        await using var cluster = new TestCluster(s_options);
         await cluster.FoundAsync();
         await FillAsync(cluster, 0, 1, 2);
         await cluster.StopAsync(0, 1, 2);
@@ -39,7 +40,7 @@ public sealed class DamageTests
         }
 
         var damaged = Enumerable.Range(0, 3).Select(node => Snapshot(cluster, node)).ToArray();
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartAsync(node)));
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartNodesAsync(node)));
         for (var node = 0; node < 3; node++)
         {
             await cluster.UntilAsync(node, status => !File.Exists(damaged[node]) && status.Note.Length == 0);
@@ -53,7 +54,7 @@ public sealed class DamageTests
     [Fact]
     public async Task Three_nodes_that_each_lack_another_entry_repair_their_logs_without_a_leader()
     {
-        await using var cluster = new LocalCluster(s_options with { ScrubInterval = TimeSpan.Zero });
+        await using var cluster = new TestCluster(s_options with { ScrubInterval = TimeSpan.Zero });
         await cluster.FoundAsync();
         for (var node = 0; node < 3; node++)
         {
@@ -68,10 +69,10 @@ public sealed class DamageTests
             Flip(Directory.GetFiles(cluster.Log(node), "*.log").Single(file => Find(file, Payload(node)) >= 0), Payload(node), bits: 0xFF);
         }
 
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartAsync(node)));
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartNodesAsync(node)));
         await Processes.Dialogue.UntilAsync(async () =>
         {
-            await cluster.StartAsync([
+            await cluster.StartNodesAsync([
                 .. Enumerable.Range(0, 3).Where(node => cluster[node].Completion.Exception?.InnerException is RestartException),
             ]);
             return Enumerable.Range(0, 3).All(node => cluster[node] is { Completion.IsCompleted: false, Groups: [{ IsReady: true }, ..] });
@@ -85,7 +86,7 @@ public sealed class DamageTests
     [Fact]
     public async Task At_level_1_a_consumer_gets_every_message_although_each_node_lacks_another_one()
     {
-        await using var cluster = new LocalCluster(At(level: 1) with { ScrubInterval = TimeSpan.Zero });
+        await using var cluster = new TestCluster(At(level: 1) with { ScrubInterval = TimeSpan.Zero });
         await cluster.FoundAsync();
         await FillAsync(cluster, 0, 1, 2);
         await cluster.StopAsync(0, 1, 2);
@@ -94,7 +95,7 @@ public sealed class DamageTests
             Flip(Snapshot(cluster, node), Payload(Victim + node));
         }
 
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartAsync(node)));
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartNodesAsync(node)));
         await cluster.UntilAsync(0, static status => status.IsReady);
         var queue = await cluster[0].Session.Queues.FindAsync("jobs", Limit);
         // Nothing is acked, so the other members still have the message when a node asks.
@@ -112,15 +113,15 @@ public sealed class DamageTests
     [Fact]
     public async Task A_read_waits_for_members_that_did_not_answer_a_moment_ago()
     {
-        await using var cluster = new LocalCluster(s_options);
+        await using var cluster = new TestCluster(s_options);
         await cluster.FoundAsync();
         await FillAsync(cluster, 0, 1, 2);
         await cluster.StopAsync(0, 1, 2);
         Flip(Snapshot(cluster, 0), Payload(Value));
-        await cluster.StartAsync(0);
+        await cluster.StartNodesAsync(0);
         await cluster.UntilAsync(0, static status => status.Note.Contains("no member has provided", StringComparison.Ordinal));
 
-        await cluster.StartAsync(1, 2);
+        await cluster.StartNodesAsync(1, 2);
 
         Assert.Equal(Payload(Value), (await cluster[0].Session.Keys.GetAsync("key", Limit))!.Value.ToArray());
     }
@@ -131,8 +132,8 @@ public sealed class DamageTests
     public async Task On_a_single_node_only_the_damaged_message_and_value_fail_until_they_are_removed(int level)
     {
         const string Named = "message 100 of queue 'jobs' is damaged";
-        await using var cluster = new LocalCluster(At(level));
-        await cluster.StartAsync(0);
+        await using var cluster = new TestCluster(At(level));
+        await cluster.StartNodesAsync(0);
         await FillAsync(cluster, 0);
         await cluster.StopAsync(0);
         Flip(Snapshot(cluster, 0), Payload(Victim));
@@ -146,7 +147,7 @@ public sealed class DamageTests
                 )
         );
 
-        await cluster.StartAsync(0);
+        await cluster.StartNodesAsync(0);
         await cluster.UntilAsync(0, static status =>
             status.IsReady && status.Note.Contains("message 100 of queue 'jobs'", StringComparison.Ordinal)
         );
@@ -190,8 +191,8 @@ public sealed class DamageTests
     [Fact]
     public async Task A_running_node_replaces_a_damaged_snapshot_entry_and_block()
     {
-        await using var cluster = new LocalCluster(s_options with { PayloadCacheBytes = 64 << 20 });
-        await cluster.StartAsync(0);
+        await using var cluster = new TestCluster(s_options with { PayloadCacheBytes = 64 << 20 });
+        await cluster.StartNodesAsync(0);
         await FillAsync(cluster, 0);
         var snapshot = Snapshot(cluster, 0);
         Flip(snapshot, Payload(Victim));
@@ -208,7 +209,7 @@ public sealed class DamageTests
         await cluster.UntilAsync(0, status => !File.Exists(block) && status.Note.Length == 0);
 
         await cluster.StopAsync(0);
-        await cluster.StartAsync(0);
+        await cluster.StartNodesAsync(0);
         await cluster.UntilAsync(0, static status => status.IsReady);
         Assert.Equal(Payload(Value + 1), (await cluster[0].Session.Keys.GetAsync("late", Limit))!.Value.ToArray());
         Assert.Equal(
@@ -220,13 +221,13 @@ public sealed class DamageTests
     [Fact]
     public async Task A_single_node_corrects_a_bit_that_keeps_its_snapshot_from_loading()
     {
-        await using var cluster = new LocalCluster(s_options);
-        await cluster.StartAsync(0);
+        await using var cluster = new TestCluster(s_options);
+        await cluster.StartNodesAsync(0);
         await FillAsync(cluster, 0);
         await cluster.StopAsync(0);
         // The damaged payload is covered by the same checksum as the list of members.
         Flip(Snapshot(cluster, 0), Payload(0));
-        await cluster.StartAsync(0);
+        await cluster.StartNodesAsync(0);
         await cluster.UntilAsync(0, static status => status.IsReady);
         var queue = await cluster[0].Session.Queues.FindAsync("jobs", Limit);
         Assert.Equal(Payload(0), (await queue.ScanAsync(0, false, Limit).FirstAsync(Limit)).Payload.ToArray());
@@ -237,8 +238,8 @@ public sealed class DamageTests
     [InlineData(true)]
     public async Task An_entry_that_needs_a_damaged_block_fails_only_its_crawl(bool isRecovered)
     {
-        await using var cluster = new LocalCluster(s_options with { ScrubInterval = TimeSpan.Zero });
-        await cluster.StartAsync(0);
+        await using var cluster = new TestCluster(s_options with { ScrubInterval = TimeSpan.Zero });
+        await cluster.StartNodesAsync(0);
         await FillAsync(cluster);
         var (session, router) = (cluster[0].Session, cluster[0].Running!.Services.Router);
         var id = await session.Crawls.StartAsync(
@@ -264,11 +265,11 @@ public sealed class DamageTests
         }
         else
         {
-            await cluster.StartAsync(0);
+            await cluster.StartNodesAsync(0);
             await Assert.ThrowsAsync<RestartException>(() => cluster[0].Completion.WaitAsync(TimeSpan.FromMinutes(1), Limit));
         }
 
-        await cluster.StartAsync(0);
+        await cluster.StartNodesAsync(0);
         await cluster.UntilAsync(0, static status => status is { IsReady: true, Note: "" });
         session = cluster[0].Session;
         Assert.True(await cluster.HasAsync(0, "last"));
@@ -290,8 +291,8 @@ public sealed class DamageTests
     [Fact]
     public async Task A_verification_names_every_damaged_file()
     {
-        await using var cluster = new LocalCluster(s_options);
-        await cluster.StartAsync(0);
+        await using var cluster = new TestCluster(s_options);
+        await cluster.StartNodesAsync(0);
         await cluster.UntilAsync(0, static status => status.IsReady);
         await cluster[0].Session.Blobs.PutAsync(new MemoryStream(Payload(0)), cancellationToken: Limit);
         await cluster.StopAsync(0);
@@ -320,7 +321,7 @@ public sealed class DamageTests
     [Fact]
     public async Task The_scrubber_rewrites_the_identity_of_the_log_and_reports_a_damaged_key()
     {
-        await using var cluster = new LocalCluster(s_options);
+        await using var cluster = new TestCluster(s_options);
         using var logs = new Warnings();
         await using var node = await WetwareNode.StartAsync(cluster.Options(0), logs, Limit);
         await node.WhenReadyAsync(Limit);
@@ -346,11 +347,11 @@ public sealed class DamageTests
         return payload;
     }
 
-    private static string Snapshot(LocalCluster cluster, int node) =>
+    private static string Snapshot(TestCluster cluster, int node) =>
         Directory.GetFiles(cluster.Log(node), "*.snapshot").Max(StringComparer.Ordinal)!;
 
     /// <summary>Stores more than the caches hold. Further values keep the damaged one away from the index of the snapshot.</summary>
-    private static async Task FillAsync(LocalCluster cluster, params int[] nodes)
+    private static async Task FillAsync(TestCluster cluster, params int[] nodes)
     {
         await cluster.UntilAsync(0, static status => status.IsReady);
         var session = cluster[0].Session;

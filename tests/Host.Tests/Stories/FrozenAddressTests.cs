@@ -15,7 +15,7 @@ public sealed class FrozenAddressTests
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);
         frozen.Start();
-        await using var cluster = await LocalCluster.MeetAsync(1);
+        await using var cluster = await ClusterSteps.MeetAsync(1);
         string[] addresses = [$"/ip4/127.0.0.1/tcp/{((IPEndPoint)frozen.LocalEndpoint).Port}", cluster.Nodes[0].Addresses[0].ToString()];
         var options = WetwareClientOptions.Default with { Timeout = TimeSpan.FromMinutes(10) };
         await using var client = await WetwareClient

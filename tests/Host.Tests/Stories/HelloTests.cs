@@ -17,7 +17,7 @@ public sealed class HelloTests
     [Fact]
     public async Task The_anchor_of_a_node_gives_a_program_no_further_service()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2);
+        await using var cluster = await ClusterSteps.MeetAsync(2);
         var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
         using var process = await one.Session.Processes.StartAsync(
             Roms.Hello,
@@ -32,7 +32,7 @@ public sealed class HelloTests
     [Fact]
     public async Task A_program_says_hello_and_starts_another_on_another_node_which_says_it_too()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2);
+        await using var cluster = await ClusterSteps.MeetAsync(2);
         var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
         using var subscription = await two.Session.Topics.SubscribeAsync("hello", cancellationToken: Limit);
 
@@ -60,7 +60,7 @@ public sealed class HelloTests
     [Fact]
     public async Task Anchors_of_every_node_are_one_tree_for_all_of_them()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2);
+        await using var cluster = await ClusterSteps.MeetAsync(2);
         var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
         var (here, there) = (one.Session.Anchors, two.Session.Anchors);
         string[] both = [.. new[] { one.Peer.ToString(), two.Peer.ToString() }.Order(StringComparer.Ordinal)];
@@ -90,7 +90,7 @@ public sealed class HelloTests
     [Fact]
     public async Task The_anchor_of_a_node_holds_a_session_with_it()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2);
+        await using var cluster = await ClusterSteps.MeetAsync(2);
         var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
         foreach (var node in new[] { one, two })
         {

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Backup;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -13,8 +14,8 @@ public sealed class LostLogTests
     [Fact]
     public async Task Each_loss_is_found_and_the_only_copy_stays()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default);
-        await cluster.StartAsync(0);
+        await using var cluster = new TestCluster(WetwareOptions.Default);
+        await cluster.StartNodesAsync(0);
         await cluster.PutAsync(0, "kept");
         await cluster.StopAsync(0);
         string[] patterns = ["*.log", "identity", "state", "*.snapshot"];
@@ -26,7 +27,7 @@ public sealed class LostLogTests
             Array.ForEach(junk, static file => File.WriteAllText(file, new string('x', 8192)));
 
             Assert.Contains("keep the folder", Assert.Single(Verifier.Verify(cluster.Data(0)).Problems), StringComparison.Ordinal);
-            var refusal = await Assert.ThrowsAsync<StorageException>(() => cluster.StartAsync(0));
+            var refusal = await Assert.ThrowsAsync<StorageException>(() => cluster.StartNodesAsync(0));
             Assert.Contains("keep the folder", refusal.Message, StringComparison.Ordinal);
             Assert.Equal(junk.Order(StringComparer.Ordinal), Directory.GetFiles(cluster.Log(0), pattern).Order(StringComparer.Ordinal));
             Array.ForEach(files, file => File.Move(Aside(file), file, overwrite: true));
@@ -42,7 +43,7 @@ public sealed class LostLogTests
     [Fact]
     public async Task A_node_replaces_itself_only_while_the_others_have_a_majority()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default);
+        await using var cluster = new TestCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         await cluster.PutAsync(0, "kept");
         await cluster.StopAsync(1, 2);
@@ -52,7 +53,7 @@ public sealed class LostLogTests
         await Assert.ThrowsAsync<StorageException>(() => WetwareNode.StartAsync(hasty, cancellationToken: Limit));
         Assert.Empty(Directory.GetDirectories(cluster.Data(2), "log.damaged-*"));
 
-        await cluster.StartAsync(1, 2);
+        await cluster.StartNodesAsync(1, 2);
         await cluster.WholeAsync();
         Assert.True(await cluster.HasAsync(2, "kept"));
         Assert.NotEmpty(Directory.GetFiles(Assert.Single(Directory.GetDirectories(cluster.Data(2), "log.damaged-*")), "*.log"));

@@ -16,7 +16,7 @@ public sealed class MemberTests
     [Fact]
     public async Task An_operator_sees_the_members_and_changes_them_through_any_node()
     {
-        await using var cluster = await LocalCluster.MeetAsync(4);
+        await using var cluster = await ClusterSteps.MeetAsync(4);
         var members = await UntilAsync(cluster.Nodes[0], members =>
             members.Count(IsVoter) == 3 && members.Count(member => member.IsLive) == 4
         );

@@ -11,7 +11,7 @@ public class NameTests
     [Fact]
     public async Task A_name_is_unique_and_ends_with_its_process_or_its_node()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2, othersVote: false);
+        await using var cluster = await ClusterSteps.MeetAsync(2, othersVote: false);
         var (here, there) = (cluster.Nodes[0], cluster.Nodes[1]);
         var names = here.Session.Names;
         using var first = await Dialogue.StartAsync(there, "named", "boss");
@@ -42,7 +42,7 @@ public class NameTests
     [Fact]
     public async Task Workers_find_a_gateway_by_name_and_send_it_their_capabilities()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2);
+        await using var cluster = await ClusterSteps.MeetAsync(2);
         using var gateway = await Dialogue.StartAsync(cluster.Nodes[0], "pool", "gateway", "100", "1000");
         Assert.Equal("waiting for workers", await gateway.ReadAsync());
         using var worker = await Dialogue.StartAsync(cluster.Nodes[1], "pool", "worker");

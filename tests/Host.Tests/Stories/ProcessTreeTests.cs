@@ -1,6 +1,7 @@
 using System.Text;
 using Wetware.Client;
 using Wetware.Host.Tests.Processes;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -10,13 +11,13 @@ public sealed class ProcessTreeTests : IAsyncLifetime
 {
     private const string Name = "tree";
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
-    private LocalCluster _cluster = null!;
+    private TestCluster _cluster = null!;
 
     private IReadOnlyList<WetwareNode> Nodes => _cluster.Nodes;
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync() => _cluster = await LocalCluster.MeetAsync(3);
+    public async ValueTask InitializeAsync() => _cluster = await ClusterSteps.MeetAsync(3);
 
     public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 

@@ -60,7 +60,7 @@ public class RaftRomTests
     [InlineData("topics")]
     public async Task Clients_see_a_linearizable_store_while_the_leader_is_killed(string transport)
     {
-        await using var cluster = await LocalCluster.MeetAsync(3);
+        await using var cluster = await ClusterSteps.MeetAsync(3);
         using var group = await Dialogue.StartAsync(cluster.Nodes[0], "raft", "start", "3", transport);
         string[] started = [await group.ReadAsync(), await group.ReadAsync(), await group.ReadAsync()];
         Assert.Equal(cluster.Nodes.Select(node => $"started /{node.Peer}/raft/0.1.0").Order(), started.Order());

@@ -20,7 +20,7 @@ public sealed class ReachTests
     [Simulated(isOn: false)]
     public async Task All_uses_of_a_nodes_session_share_one_budget()
     {
-        await using var cluster = await LocalCluster.MeetAsync(2, Options(SessionPolicies.AllowAll));
+        await using var cluster = await ClusterSteps.MeetAsync(2, Options(SessionPolicies.AllowAll));
         var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
         var running = new List<RemoteProcess>();
         for (var i = 0; i < SessionMax; i++)
@@ -57,7 +57,7 @@ public sealed class ReachTests
     public async Task Through_another_node_a_session_gets_no_more_than_it_was_granted_itself()
     {
         var policy = new Guests();
-        await using var cluster = await LocalCluster.MeetAsync(2, Options(policy));
+        await using var cluster = await ClusterSteps.MeetAsync(2, Options(policy));
         var (one, two) = (cluster.Nodes[0], cluster.Nodes[1]);
         policy.Allow(one.Peer, two.Peer);
         await using var client = await WetwareClient.ConnectAsync([one.Addresses[0].ToString()], WetwareClientOptions.Default, Limit);

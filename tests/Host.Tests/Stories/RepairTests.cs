@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Protocol.Health;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -15,7 +16,7 @@ public sealed class RepairTests
     [Fact]
     public async Task A_member_that_starts_later_helps_without_a_leader()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default);
+        await using var cluster = new TestCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         // Node 1 must have the entry, but need not store that it is committed.
         await cluster.StopAsync(2);
@@ -23,9 +24,9 @@ public sealed class RepairTests
         (await cluster[0].Session.OpenBackupAsync(0, Limit)).Dispose();
         await cluster.StopAsync(0, 1);
         Damage(cluster.Log(0), group: 1);
-        var repair = cluster.StartAsync(0);
+        var repair = cluster.StartNodesAsync(0);
         await cluster.UntilRefusedAsync(0, "looking for a sound state", repair);
-        await cluster.StartAsync(1);
+        await cluster.StartNodesAsync(1);
         await repair;
         await cluster.UntilAsync(0, static status => status.IsReady);
         Assert.True(await cluster.HasAsync(0, "later"));
@@ -34,7 +35,7 @@ public sealed class RepairTests
     [Fact]
     public async Task Members_with_damage_in_different_groups_repair_each_other()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default);
+        await using var cluster = new TestCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         await cluster[0].Session.Groups.GrowAsync(3, 3, s_patience, Limit);
         for (var node = 0; node < 3; node++)
@@ -56,11 +57,11 @@ public sealed class RepairTests
         {
             Damage(cluster.Log(node), group: node + 1);
             Array.ForEach(node == 2 ? Directory.GetFiles(cluster.Log(node), $"{3:x16}-*.snapshot") : [], File.Delete);
-            await cluster.StartAsync(node);
+            await cluster.StartNodesAsync(node);
             while (cluster[node].Conditions.Any(static one => one.Kind == ConditionKind.StateDamaged))
             {
                 await Assert.ThrowsAsync<RestartException>(() => cluster[node].Completion);
-                await cluster.StartAsync(node);
+                await cluster.StartNodesAsync(node);
             }
         }
     }
@@ -68,7 +69,7 @@ public sealed class RepairTests
     [Fact]
     public async Task A_node_keeps_an_unusable_log_while_a_group_has_no_majority_without_it()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default);
+        await using var cluster = new TestCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         var fourth = cluster.Options(1) with { DataFolder = cluster.Data(3), Listen = WetwareOptions.Default.Listen };
         await using (var node = await WetwareNode.StartAsync(fourth, null, Limit))

@@ -5,6 +5,7 @@ using Wetware.Host.Backup;
 using Wetware.Host.Tests.Processes;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -17,7 +18,7 @@ public sealed class RestoreTests : IAsyncLifetime
     private static readonly CrawlRequest s_crawl = new(["http://127.0.0.1:1/"]);
     private static readonly GroupId s_second = new(2);
 
-    private readonly LocalCluster _cluster = new(WetwareOptions.Default);
+    private readonly TestCluster _cluster = new(WetwareOptions.Default);
     private readonly CancellationTokenSource _limit = new(s_patience);
     private WetwareClient _client = null!;
 
@@ -344,7 +345,7 @@ public sealed class RestoreTests : IAsyncLifetime
 
     private async Task StartAsync()
     {
-        await _cluster.StartAsync(0);
+        await _cluster.StartNodesAsync(0);
         await _cluster[0].WhenReadyAsync(Limit);
     }
 

@@ -2,6 +2,7 @@ using System.Reflection;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Upgrades;
 
@@ -17,7 +18,7 @@ public sealed class DivergenceTests
     [Fact]
     public async Task A_leader_in_the_minority_sets_its_log_aside_and_gets_the_state_of_the_majority()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default);
+        await using var cluster = new TestCluster(WetwareOptions.Default);
         await cluster.FoundAsync();
         var leader = Enumerable.Range(0, 3).First(node => cluster[node].Groups[0].Node == cluster[0].Groups[0].Leader);
         await SpoilAsync(cluster[leader], by: 1);
@@ -25,7 +26,7 @@ public sealed class DivergenceTests
 
         var restart = await Assert.ThrowsAsync<RestartException>(() => cluster[leader].Completion.WaitAsync(s_patience, Limit));
         Assert.Contains("digest mismatch", restart.Message, StringComparison.Ordinal);
-        await cluster.StartAsync(leader);
+        await cluster.StartNodesAsync(leader);
         await cluster.WholeAsync();
         Assert.True(await cluster.HasAsync(leader, "after"));
         Assert.Single(Directory.GetDirectories(cluster.Data(leader), "log.damaged-*"));
@@ -35,9 +36,9 @@ public sealed class DivergenceTests
     [Fact]
     public async Task Between_builds_or_without_a_majority_nothing_is_overwritten()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default);
-        await cluster.StartAsync(0, 1);
-        await cluster.StartAsync(2, cluster.Options(2) with { Release = Release.Current with { Commit = "other" } });
+        await using var cluster = new TestCluster(WetwareOptions.Default);
+        await cluster.StartNodesAsync(0, 1);
+        await cluster.StartNodeAsync(2, cluster.Options(2) with { Release = Release.Current with { Commit = "other" } });
         await cluster.WholeAsync();
 
         await SpoilAsync(cluster[2], by: 1);
@@ -65,7 +66,7 @@ public sealed class DivergenceTests
     [Fact]
     public async Task Every_node_names_a_diverged_learner()
     {
-        await using var cluster = await Wetware.Testing.TestCluster.StartAsync(
+        await using var cluster = await TestCluster.StartAsync(
             4,
             static (options, i) => i < 3 ? options : options with { Votes = false, Release = Release.Current with { Commit = "other" } },
             null,

@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Upgrades;
 
@@ -19,7 +20,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task A_new_cluster_and_its_groups_have_the_highest_level_and_refuse_an_older_release()
     {
-        await using var cluster = await LocalCluster.MeetAsync(1);
+        await using var cluster = await ClusterSteps.MeetAsync(1);
         var node = cluster.Nodes[0];
         await node.WhenReadyAsync(Limit);
         Assert.Equal((ClusterLevel.Max, Release.Current), (node.Groups[0].Level, node.Session.Release));
@@ -44,10 +45,10 @@ public sealed class UpgradeTests
     [Fact]
     public async Task The_old_release_can_return_until_the_upgrade_is_finalized()
     {
-        await using var cluster = new LocalCluster(WetwareOptions.Default);
+        await using var cluster = new TestCluster(WetwareOptions.Default);
         for (var node = 0; node < 3; node++)
         {
-            await cluster.StartAsync(node, cluster.Options(node) with { Release = s_old });
+            await cluster.StartNodeAsync(node, cluster.Options(node) with { Release = s_old });
         }
 
         await cluster.WholeAsync();
@@ -80,7 +81,7 @@ public sealed class UpgradeTests
         async Task RestartAsync(int node, Release release)
         {
             await cluster.StopAsync(node);
-            await cluster.StartAsync(node, cluster.Options(node) with { Release = release });
+            await cluster.StartNodeAsync(node, cluster.Options(node) with { Release = release });
             await cluster.UntilAsync(node, static status => status.IsReady);
         }
     }
@@ -88,7 +89,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task A_node_stops_at_a_level_above_its_range_and_clients_cannot_ask_for_one()
     {
-        await using var cluster = await LocalCluster.MeetAsync(1);
+        await using var cluster = await ClusterSteps.MeetAsync(1);
         var (node, raise) = (cluster.Nodes[0], QueueCommand.RaiseLevel(ClusterLevel.Max + 1));
         await node.WhenReadyAsync(Limit);
         await using (var client = await WetwareClient.ConnectAsync([$"{node.Addresses[0]}"], WetwareClientOptions.Default, Limit))
@@ -109,7 +110,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task A_command_that_an_older_node_does_not_take_fails_with_both_versions()
     {
-        await using var cluster = await LocalCluster.MeetAsync(1, WetwareOptions.Default with { Release = s_old });
+        await using var cluster = await ClusterSteps.MeetAsync(1, WetwareOptions.Default with { Release = s_old });
         await cluster.Nodes[0].WhenReadyAsync(Limit);
         await using var client = await WetwareClient.ConnectAsync(
             [$"{cluster.Nodes[0].Addresses[0]}"],
