@@ -14,7 +14,7 @@ internal static class PublishBench
         "soak",
         """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load batches --load "90 % reads, 4" --load end --rounds 2"""
             + " --checkpoint artifacts/broker.json",
-        "embed client host --rounds 2",
+        "embed client host",
         "compare leader-traced follower-traced leader follower leader-batch follower-batch",
         "latency --rate 1000 --rate 10000 --rate 50000 --rounds 2",
         "keys ww",
