@@ -69,7 +69,7 @@ internal static class BrokerBench
                 var loads = s_loads.Where(load => IsChosen(load.Name));
                 var kinds = await systems.ReadAsync(parsed, parsed.GetValue(metrics), stop);
                 var checkpoint = parsed.GetValue(checkpointFile) is { } file
-                    ? new Checkpoint(file.FullName, Conditions(parsed, kinds))
+                    ? new Checkpoint(file.FullName, Conditions(parsed, kinds, systems.Builds(parsed)))
                     : null;
                 await CompareAsync(
                     kinds,
@@ -122,11 +122,12 @@ internal static class BrokerBench
     }
 
     /// <summary>What must stay the same when a run continues. A rival's version is left out, because each version has its own column.</summary>
-    private static string Conditions(ParseResult parsed, BrokerKind[] kinds)
+    private static string Conditions(ParseResult parsed, BrokerKind[] kinds, WwBuild[] builds)
     {
         var run = AreaProcess.Begin(string.Join(' ', parsed.Tokens));
-        var built = Directory.GetFiles(AppContext.BaseDirectory, "Wetware.*.dll").Max(File.GetLastWriteTimeUtc);
-        return $"{run.Command}; {string.Join(' ', kinds.Select(static kind => kind.Name))}; {run.Versions}, built {built:O}; {run.Machine}";
+        var folders = builds.Select(static build => Path.GetDirectoryName(build.Program)!).Append(AppContext.BaseDirectory);
+        var digests = string.Join(' ', folders.Select(Checkpoint.DigestOfBuild));
+        return $"{run.Command}; {string.Join(' ', kinds.Select(static kind => kind.Name))}; {run.Versions}; {digests}; {run.Machine}";
     }
 
     private static async Task CompareAsync(

@@ -33,6 +33,8 @@ internal sealed class SystemOptions
 
     public bool Has(ParseResult parsed, string name) => parsed.GetValue(_names) is not [_, ..] names || names.Contains(name);
 
+    public WwBuild[] Builds(ParseResult parsed) => _builds.Read(parsed);
+
     public async Task<BrokerKind[]> ReadAsync(ParseResult parsed, bool hasMetrics, CancellationToken stop)
     {
         var rivals = _rivals.Where(rival => rival.IsInstalled && Has(parsed, rival.Name)).ToList();
@@ -42,6 +44,6 @@ internal sealed class SystemOptions
             rivals.RemoveAll(static rival => rival.Name == "nats-default");
         }
 
-        return [.. _builds.Read(parsed).Skip(Has(parsed, "ww") ? 0 : 1).Select(build => BrokerKind.Of(build, hasMetrics)), .. rivals];
+        return [.. Builds(parsed).Skip(Has(parsed, "ww") ? 0 : 1).Select(build => BrokerKind.Of(build, hasMetrics)), .. rivals];
     }
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 
 namespace Wetware.Bench.Measurements;
@@ -23,6 +24,18 @@ internal sealed class Checkpoint
         // A path that cannot be written fails before the run.
         Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
         Write();
+    }
+
+    /// <summary>Describes the libraries in a folder by their content, so that only a real change of the code outdates a checkpoint.</summary>
+    public static string DigestOfBuild(string folder)
+    {
+        using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var library in Directory.GetFiles(folder, "*.dll").Order(StringComparer.Ordinal))
+        {
+            digest.AppendData(File.ReadAllBytes(library));
+        }
+
+        return Convert.ToHexStringLower(digest.GetCurrentHash());
     }
 
     /// <summary>Returns the rounds of a finished load, or null.</summary>

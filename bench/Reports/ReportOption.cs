@@ -32,6 +32,12 @@ internal static class ReportOption
                     await Console.Error.WriteLineAsync($"bench: {failure.Message}");
                     return 1;
                 }
+                catch (Exception failure) when (!stop.IsCancellationRequested)
+                {
+                    // The client of each rival has its own exceptions. Their stack trace shows which system has failed.
+                    await Console.Error.WriteLineAsync($"{failure}\nbench: {failure.Message}");
+                    return 1;
+                }
             }
         );
         return command;

@@ -24,6 +24,21 @@ public sealed class CheckpointTests : IDisposable
         Assert.Null(next.Find("second"));
     }
 
+    [Theory]
+    [InlineData("Wetware.Client.dll")]
+    [InlineData("bench.dll")]
+    [InlineData("StackExchange.Redis.dll")]
+    public void A_build_differs_when_the_content_of_any_library_does(string name)
+    {
+        var library = Path.Combine(_folder.FullName, name);
+        File.WriteAllText(library, "one");
+        var before = Checkpoint.DigestOfBuild(_folder.FullName);
+        File.SetLastWriteTimeUtc(library, DateTime.UnixEpoch);
+        Assert.Equal(before, Checkpoint.DigestOfBuild(_folder.FullName));
+        File.WriteAllText(library, "two");
+        Assert.NotEqual(before, Checkpoint.DigestOfBuild(_folder.FullName));
+    }
+
     [Fact]
     public void A_finished_run_leaves_no_file()
     {
