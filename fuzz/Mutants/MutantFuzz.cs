@@ -33,8 +33,8 @@ internal static class MutantFuzz
         command.SetAction(parsed =>
             Run(parsed.GetValue(names)!, parsed.GetValue(seed), (ulong)parsed.GetValue(seeds), parsed.GetValue(table))
         );
-        var check = new Command("check", "Checks that the sources still have the passage of each planted bug, in all sets.");
-        check.SetAction(_ => CheckPassages());
+        var check = new Command("check", "Checks that each planted bug still has its passage, and that 'generated' can load its tests.");
+        check.SetAction(_ => CheckPassages() | CheckTests());
         command.Add(check);
         command.Add(new Generated.MutationCommand());
         command.Add(ClusterMutants.Command());
@@ -106,6 +106,27 @@ internal static class MutantFuzz
 
         Console.WriteLine($"{all.Length - missing} of {all.Length} passages found");
         return missing == 0 ? 0 : 1;
+    }
+
+    private static int CheckTests()
+    {
+        if (!Generated.RaftTests.IsBuilt)
+        {
+            Console.WriteLine("the tests of Raft are not built, so they are unchecked");
+            return 0;
+        }
+
+        try
+        {
+            var count = new Generated.RaftTests(new("tests")).Names.Count();
+            Console.WriteLine($"{count} tests of Raft loaded");
+            return count > 0 ? 0 : 1;
+        }
+        catch (MutantException failure)
+        {
+            Console.Error.WriteLine("fuzz mutants: " + failure.Message);
+            return 1;
+        }
     }
 
     private static int List()

@@ -12,7 +12,7 @@ internal sealed class RaftTests
     /// <exception cref="MutantException">The tests are not built.</exception>
     public RaftTests(AssemblyLoadContext context)
     {
-        var folder = Path.Combine(Sources.Root(), "tests/Raft.Tests/bin/Release", new DirectoryInfo(AppContext.BaseDirectory).Name);
+        var folder = Folder;
         context.Resolving += (_, name) => Load(name.Name);
         var assembly = Load("Wetware.Raft.Tests") ?? throw new MutantException("build tests/Raft.Tests first, or add --simulator-only");
         Build = assembly.ManifestModule.ModuleVersionId;
@@ -27,11 +27,16 @@ internal sealed class RaftTests
             Path.Combine(folder, name + ".dll") is var path && File.Exists(path) ? context.LoadFromAssemblyPath(path) : null;
     }
 
+    public static bool IsBuilt => File.Exists(Path.Combine(Folder, "Wetware.Raft.Tests.dll"));
+
     /// <summary>Differs between builds of the tests.</summary>
     public Guid Build { get; }
 
     /// <summary>Each fact, and each inline row of a theory.</summary>
     public IEnumerable<string> Names => _tests.Keys;
+
+    private static string Folder =>
+        Path.Combine(Sources.Root(), "tests/Raft.Tests/bin/Release", new DirectoryInfo(AppContext.BaseDirectory).Name);
 
     /// <summary>Returns how a test fails; null if it passes or is skipped.</summary>
     public string? Run(string name)
@@ -55,10 +60,13 @@ internal sealed class RaftTests
         where attribute.GetType().Name is "FactAttribute" or "InlineDataAttribute"
         where attribute.GetType().GetProperty("Skip")?.GetValue(attribute) is null
         let values = (object?[]?)attribute.GetType().GetProperty("Data")?.GetValue(attribute) ?? []
-        select method
-            .GetParameters()
-            .Select((to, i) => Converted(to.IsDefined(typeof(ParamArrayAttribute)) ? values[i..] : values[i], to.ParameterType))
-            .ToArray();
+        select method.GetParameters().Select(to => Converted(ArgumentFor(to, values), to.ParameterType)).ToArray();
+
+    private static object? ArgumentFor(ParameterInfo parameter, object?[] row) =>
+        parameter.IsDefined(typeof(ParamArrayAttribute)) ? row[parameter.Position..]
+        : parameter.Position < row.Length ? row[parameter.Position]
+        : parameter.HasDefaultValue ? parameter.DefaultValue
+        : throw new MutantException($"a row of {parameter.Member.Name} has no value for '{parameter.Name}'");
 
     private static object? Converted(object? value, Type type)
     {
