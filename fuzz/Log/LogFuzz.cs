@@ -25,6 +25,7 @@ internal static class LogFuzz
         ("Slot", static seed => new SlotTrial(seed).Run()),
         ("Index", static seed => new IndexTrial(seed).Run()),
         ("Repair", static seed => new RepairTrial(seed).Run()),
+        ("Copy", static seed => new CopyTrial(seed).Run()),
         ("Hole", static seed => new HoleTrial(seed).Run()),
         ("Snapshot", static seed => new SnapshotTrial(seed).Run()),
         ("LongLog", static seed => new LongLogTrial(seed).Run()),

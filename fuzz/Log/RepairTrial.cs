@@ -77,6 +77,8 @@ internal sealed class RepairTrial(ulong seed)
 
         for (var index = 0UL; index <= Last + 1; index++)
         {
+            // These entries are too small for a payload file to refer to them.
+            TrialFailure.Unless(group.PositionOf(new(index)) == default);
             TrialFailure.Unless(group.ReadStored(new(index)).HasValue == (index is > 2 and <= Last && !victims.Contains(index)));
         }
 
@@ -121,6 +123,7 @@ internal sealed class RepairTrial(ulong seed)
                 }
 
                 TrialFailure.Unless(group.LastIndex.Value == Last && group.Bytes == group.Locate(default, long.MaxValue)!.Bytes);
+                TrialFailure.UnlessLive(Logs.Dump(group).Count == Last + 1 - (int)group.FirstIndex.Value);
                 break;
         }
     }

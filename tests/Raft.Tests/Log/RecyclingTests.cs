@@ -208,34 +208,4 @@ public sealed class RecyclingTests
             log.Room.Look();
         }
     }
-
-    /// <summary>Reports the rest of the capacity.</summary>
-    private sealed class BoundedDisk(SimulatedDisk disk) : IFileSystem
-    {
-        public string Name => disk.Name;
-
-        public long FreeBytes => disk.Capacity - disk.List().Sum(LengthOf);
-
-        public IReadOnlyList<string> List() => disk.List();
-
-        public IFile Open(string name) => disk.Open(name);
-
-        public IFile Create(string name, long bytes) => disk.Create(name, bytes);
-
-        public void Rename(string from, string to) => disk.Rename(from, to);
-
-        public void Delete(string name) => disk.Delete(name);
-
-        public void SyncFolder() => disk.SyncFolder();
-
-        public IDisposable Lock(string name) => disk.Lock(name);
-
-        public IBackgroundWork Start(Action work) => disk.Start(work);
-
-        private long LengthOf(string name)
-        {
-            using var file = disk.Open(name);
-            return file.Length;
-        }
-    }
 }
