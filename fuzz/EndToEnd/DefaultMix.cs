@@ -168,6 +168,9 @@ internal static class DefaultMix
 
     public static string[] DrillNames => Array.ConvertAll(s_drills, static drill => drill.Method.Name[..^"Async".Length]);
 
+    /// <summary>This many consecutive seeds run each drill at least once, because any three of them run two drills.</summary>
+    public static int SeedsForAllDrills => (s_drills.Length + 1) / 2 * 3;
+
     public static bool IsDrill(ulong seed) => seed % 3 != 0;
 
     public static Task RunAsync(SimulatedCluster cluster) => RunOnlyAsync(cluster, cluster.Argument);

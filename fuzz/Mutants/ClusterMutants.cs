@@ -38,15 +38,16 @@ internal static class ClusterMutants
     {
         var names = new Argument<string[]>("name") { Description = "The bugs to plant; by default all." };
         names.AcceptOnlyFromAmong([.. s_all.Select(static mutant => mutant.Name).Distinct()]);
-        var seeds = new CountOption("--seeds", 200, "The maximum number of seeds for each bug.", min: 1);
-        var command = new Command("cluster", "Planted bugs in nodes and clients, which 'fuzz cluster' must find.") { names, seeds };
+        var first = new CountOption("--seed", 1, "The first seed.");
+        var seeds = new CountOption("--seeds", DefaultMix.SeedsForAllDrills, "The maximum number of seeds for each bug.", min: 1);
+        var command = new Command("cluster", "Planted bugs in nodes and clients, which 'fuzz cluster' must find.") { names, first, seeds };
         command.SetAction(
             async (parsed, stop) =>
             {
                 var survivors = 0;
                 foreach (var name in parsed.GetValue(names) is [_, ..] chosen ? chosen : s_all.Select(static one => one.Name).Distinct())
                 {
-                    var found = await HuntAsync(name, (ulong)parsed.GetValue(seeds), stop);
+                    var found = await HuntAsync(name, (ulong)parsed.GetValue(first), (ulong)parsed.GetValue(seeds), stop);
                     Console.WriteLine($"{name}: {found ?? "NOT FOUND"}");
                     survivors += found is null ? 1 : 0;
                 }
@@ -65,12 +66,12 @@ internal static class ClusterMutants
         return image;
     }
 
-    private static async Task<string?> HuntAsync(string name, ulong seeds, CancellationToken stop)
+    private static async Task<string?> HuntAsync(string name, ulong first, ulong seeds, CancellationToken stop)
     {
         string[] images = [.. s_all.Where(one => one.Name == name).Select(Plant)];
         using var mutated = new ClusterCampaign(DefaultMix.RunAsync, ClusterScenario.Options, images, stop);
         using var original = new ClusterCampaign(DefaultMix.RunAsync, ClusterScenario.Options, [], stop);
-        for (var seed = 1UL; seed <= seeds; seed++)
+        for (var seed = first; seed < first + seeds; seed++)
         {
             Console.Error.WriteLine($"{name}: trying seed {seed}");
             if (await mutated.RunAsync(new(seed)) is { Problem: not null } failure)
