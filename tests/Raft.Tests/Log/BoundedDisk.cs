@@ -11,7 +11,7 @@ internal sealed class BoundedDisk(SimulatedDisk disk) : IFileSystem
     /// <summary>If set, the free bytes to report in place of the true ones.</summary>
     public long? Reported { get; set; }
 
-    public long FreeBytes => Reported ?? disk.Capacity - disk.List().Sum(LengthOf);
+    public long FreeBytes => Reported ?? (disk.Capacity - disk.List().Sum(LengthOf));
 
     public IReadOnlyList<string> List() => disk.List();
 
