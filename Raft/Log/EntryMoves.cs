@@ -78,17 +78,7 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
 
     private void AppendCopy(in Entry entry, in EntryPosition old)
     {
-        var at = log.Add(
-            RecordType.Entry,
-            entry.Type,
-            RecordFlags.Restates,
-            group,
-            entry.Term,
-            entry.Index,
-            0,
-            entry.Data.Span,
-            out var segment
-        );
+        var at = group.AddRecord(entry, RecordFlags.Restates, out var segment);
         segment.AddLive(old.Length);
         _open.Add(new(entry.Index, old, old with { Segment = (uint)segment.Number, Offset = at }));
     }

@@ -100,7 +100,7 @@ public sealed class EntryRepair
             return false;
         }
 
-        _log.Add(RecordType.Entry, copy.Type, RecordFlags.Restates, _group, copy.Term, copy.Index, 0, copy.Data.Span, out _);
+        _group.AddRecord(copy, RecordFlags.Restates, out _);
         _lastBatch = _log.OpenBatch;
         return true;
     }

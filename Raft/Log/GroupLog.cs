@@ -21,7 +21,7 @@ public sealed class GroupLog : IRaftStorage
     private bool _isRefilling;
     private EntryRepair? _repair;
 
-    // During a replay, the commit index of the last hard state record that is older than the group's slot in the state file.
+    // During a replay, the latest commit index in the records so far. Unlike HardState.Commit, it never comes from the state file.
     private LogIndex _replayedCommit;
 
     internal GroupLog(WriteAheadLog log, GroupId id, int cacheBytes)
@@ -407,6 +407,7 @@ public sealed class GroupLog : IRaftStorage
             case RecordType.HardState when sequence > SlotBatch:
                 HardState = HardState with { Term = header.Term, Vote = header.Vote, Commit = header.Commit };
                 HardStateRecord = (segment, offset, sequence);
+                _replayedCommit = header.Commit;
                 IsHardStateUnknown = false;
                 break;
             case RecordType.HardState:
@@ -453,6 +454,18 @@ public sealed class GroupLog : IRaftStorage
     /// <inheritdoc cref="EntryMoves.OutOf"/>
     internal long MoveOutOf(Segment segment, long bytesMax) => _moves.OutOf(segment, bytesMax);
 
+    /// <summary>Adds the record of an entry to the open batch, and returns its offset in the segment.</summary>
+    /// <remarks>
+    /// The record of an entry that is already committed includes the commit index, because it can outlive the hard state record. Segment 3
+    /// has entries 1 to 9 and "commit 9". The entries move to segment 4, a later batch is lost, and segment 3 is deleted. Without a commit
+    /// index before the lost batch, <see cref="ReplayHole"/> would have to mark all nine entries as lost.
+    /// </remarks>
+    internal int AddRecord(in Entry entry, RecordFlags flags, out Segment segment)
+    {
+        var commit = entry.Index <= HardState.Commit ? HardState.Commit : LogIndex.Zero;
+        return _log.Add(RecordType.Entry, entry.Type, flags, this, entry.Term, entry.Index, commit.Value, entry.Data.Span, out segment);
+    }
+
     private void EndRepair()
     {
         _repair?.End();
@@ -472,17 +485,7 @@ public sealed class GroupLog : IRaftStorage
 
     private void AppendLast(in Entry entry)
     {
-        var offset = _log.Add(
-            RecordType.Entry,
-            entry.Type,
-            RecordFlags.None,
-            this,
-            entry.Term,
-            entry.Index,
-            0,
-            entry.Data.Span,
-            out var segment
-        );
+        var offset = AddRecord(entry, RecordFlags.None, out var segment);
         _entries.Add(entry, segment, offset);
         IsTailUncertain = false;
     }
@@ -505,17 +508,25 @@ public sealed class GroupLog : IRaftStorage
 
     private void WriteOver(in Entry entry, RecordFlags flags)
     {
-        var offset = _log.Add(RecordType.Entry, entry.Type, flags, this, entry.Term, entry.Index, 0, entry.Data.Span, out var segment);
+        var offset = AddRecord(entry, flags, out var segment);
         _entries.Move(entry, segment, offset);
     }
 
     private void ReplayEntry(in RecordHeader header, Segment segment, int offset, bool isIntact)
     {
+        if (header.CommitBeforeEntry.Value > LogLimits.IndexMax)
+        {
+            throw new LogFormatException(
+                $"group {Id} has commit index {header.CommitBeforeEntry} in segment {segment.Number:x16} at {offset}"
+            );
+        }
+
         if (header.Index == LogIndex.Zero)
         {
             throw new LogFormatException($"group {Id} has an entry without an index in segment {segment.Number:x16} at {offset}");
         }
 
+        _replayedCommit = new(Math.Max(_replayedCommit.Value, header.CommitBeforeEntry.Value));
         if (header.Flags == RecordFlags.None)
         {
             _entries.DropFrom(header.Index > _entries.Offset ? header.Index : _entries.Offset.Next);

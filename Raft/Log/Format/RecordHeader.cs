@@ -44,6 +44,12 @@ internal readonly record struct RecordHeader
     /// <summary>In a <see cref="RecordType.HardState"/> record: the commit index, which is stored in <see cref="Index"/>.</summary>
     public LogIndex Commit => Index;
 
+    /// <summary>
+    /// In a <see cref="RecordType.Entry"/> record: the group's commit index when the record was written, which is stored in
+    /// <see cref="Extra"/>. It is zero if the entry was not committed then. Releases up to 0.6 write zero, and ignore the field.
+    /// </summary>
+    public LogIndex CommitBeforeEntry => new(Extra);
+
     /// <summary>The size of a record with a payload of <paramref name="length"/> bytes.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Padded(int length) => Bytes + ((length + 7) & ~7);

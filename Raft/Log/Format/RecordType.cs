@@ -6,7 +6,7 @@ internal enum RecordType : byte
     /// <summary>Unwritten space.</summary>
     None = 0,
 
-    /// <summary>An entry of a group: term, index, payload.</summary>
+    /// <summary>An entry of a group: term, index, payload, and <see cref="RecordHeader.CommitBeforeEntry"/>.</summary>
     Entry = 1,
 
     /// <summary>A hard state: term, vote in Extra, commit in Index.</summary>
