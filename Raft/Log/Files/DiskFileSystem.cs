@@ -9,6 +9,9 @@ public sealed class DiskFileSystem : IFileSystem
     /// <summary>The free space below which deleted files are freed at once instead of in the background.</summary>
     private const long AmpleBytes = 1L << 30;
 
+    /// <summary>COR_E_IO, the HResult of an <see cref="IOException"/> that has no error code of the operating system.</summary>
+    private const int NoErrorCode = unchecked((int)0x80131620);
+
     private readonly string _folder;
     private readonly DiskThrottle _throttle;
 
@@ -80,8 +83,9 @@ public sealed class DiskFileSystem : IFileSystem
             );
             return new DiskFile(Own(file), PathOf(name), _throttle);
         }
-        // .NET does not say why a preallocation failed, so the free space is checked too.
-        catch (IOException failure) when (DiskSync.IsFull(failure) || FreeBytes < bytes)
+        // A preallocation that does not fit is the only failure here to which .NET gives no error code. The free space alone is no proof,
+        // because another thread may have deleted a file since.
+        catch (IOException failure) when (DiskSync.IsFull(failure) || failure.HResult == NoErrorCode || FreeBytes < bytes)
         {
             throw new DiskFullException($"no room for {name} ({bytes} bytes) in {_folder}", failure);
         }

@@ -1,8 +1,11 @@
+using System.Runtime.ExceptionServices;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
 
 namespace Wetware.Cli.Tests.Disks;
 
@@ -95,6 +98,28 @@ public sealed class FullDiskTests : IDisposable
 
         await Patience.Until(node.StatusAsync, static status => status is { Note: "" }, "room for new messages");
         await queue.PublishAsync(default, default, Limit);
+    }
+
+    [Fact]
+    public async Task A_file_that_did_not_fit_means_a_full_disk_even_if_the_room_returns_at_once()
+    {
+        using var disk = new SmallDisk(_folder.File("disk"), megabytes: 8);
+        await disk.FillAsync(Limit, freeBytes: 0);
+        var files = new DiskFileSystem(disk.Path);
+        var thread = Thread.CurrentThread;
+        AppDomain.CurrentDomain.FirstChanceException += MakeRoom;
+        var failure = Record.Exception(() => files.Create("segment", 1 << 20));
+        AppDomain.CurrentDomain.FirstChanceException -= MakeRoom;
+        Assert.IsType<DiskFullException>(failure);
+        Assert.Equal(8 << 20, files.FreeBytes);
+
+        void MakeRoom(object? sender, FirstChanceExceptionEventArgs thrown)
+        {
+            if (Thread.CurrentThread == thread)
+            {
+                disk.MakeRoom();
+            }
+        }
     }
 
     [Fact]
