@@ -81,6 +81,17 @@ internal static partial class Log
     public static partial void DiskAnswers(ILogger logger);
 
     [LoggerMessage(
+        6644,
+        LogLevel.Error,
+        "the Raft loop is blocked, most likely because the disk does not finish a write: this node stores no commands and does not lead; "
+            + "see the system's log for errors of the disk"
+    )]
+    public static partial void LoopBlocked(ILogger logger);
+
+    [LoggerMessage(6645, LogLevel.Information, "the Raft loop is no longer blocked")]
+    public static partial void LoopContinues(ILogger logger);
+
+    [LoggerMessage(
         77,
         LogLevel.Warning,
         "the system's clock jumped {Jump} {Direction}, or the machine slept; leases and delays are not affected"

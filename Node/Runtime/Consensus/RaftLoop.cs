@@ -16,7 +16,7 @@ namespace Wetware.Host.Consensus;
 
 /// <summary>
 /// Runs all Raft groups of this node on one event loop, the Raft loop. Each turn (iteration) handles the events and ticks, and lets each
-/// group do the work that its Raft core asks for. It never waits for the disk or the network. Other threads post events to it.
+/// group do the work that its Raft core asks for. It never waits for a sync or the network. Other threads post events to it.
 /// </summary>
 internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 {
@@ -32,6 +32,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     private readonly ILogger _logger;
     private readonly ClockMonitor _clock;
     private readonly TickPace _pace;
+    private readonly TurnWatchdog _watchdog;
     private readonly IRaftOutputs _outputs;
 
     public RaftLoop(ServerId process, TimeSpan tick, IRaftOutputs outputs, TimeProvider calendar, JobSupervisor jobs, ILogger logger)
@@ -46,6 +47,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         Readers = new ReaderPool(jobs.Guard);
         _loop = new EventLoop<RaftEvent>("raft", this, tick, jobs.Time, callerTurnsMax: Turns.Max);
         _clock = new ClockMonitor(calendar, logger);
+        _watchdog = new TurnWatchdog(logger);
     }
 
     /// <summary>Watches the background jobs of the node.</summary>
@@ -79,7 +81,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     public ulong SystemZero => _clock.Zero;
 
     /// <summary>Why commands cannot be written to the disk of this node now. Safe for concurrent use.</summary>
-    public DiskFault DiskFault => _outputs.LogWriter.Trouble;
+    public DiskFault DiskFault => _watchdog.IsBlocked ? DiskFault.Stalled : _outputs.LogWriter.Trouble;
 
     /// <summary>The free bytes on the log's disk. Safe for concurrent use.</summary>
     public long FreeBytes => _outputs.LogWriter.FreeBytes;
@@ -104,6 +106,36 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     }
 
     public void Start() => _loop.Start();
+
+    /// <summary>
+    /// Checks regularly whether the Raft loop is blocked. If so, it fails the proposals and reads that the loop has not taken yet, because
+    /// a blocked loop cannot enforce their deadlines.
+    /// </summary>
+    public async Task RunWatchdogAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            await Jobs.Pulse.NextAsync(TurnWatchdog.Interval, stop).ConfigureAwait(false);
+            _watchdog.Check();
+            if (_watchdog.IsBlocked)
+            {
+                _loop.Withdraw(static one => one.Kind is RaftEventKind.Proposal or RaftEventKind.Read).ForEach(Refuse);
+            }
+        }
+
+        void Refuse(RaftEvent waiting)
+        {
+            if (waiting.Subject is Proposal proposal)
+            {
+                _completions.Withdrawn();
+                proposal.Abort(RefusedForStall(waiting.Group));
+                return;
+            }
+
+            var reason = $"this node answers no reads: {DiskMonitor.Describe(DiskFault.Stalled)}";
+            ((PendingRead)waiting.Subject!).Fail(new WetwareException(FailureReason.Unavailable, reason));
+        }
+    }
 
     public RaftGroup? Find(GroupId group) => _groups.Find(group);
 
@@ -168,11 +200,10 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     {
         ValueTask<Outcome> outcome;
         // The command is refused here and not on the Raft loop, which may itself be blocked by the disk that hangs.
-        if (_outputs.LogWriter.Trouble == DiskFault.Stalled)
+        if (DiskFault == DiskFault.Stalled)
         {
-            var trouble = DiskMonitor.Describe(DiskFault.Stalled);
             arrived = null;
-            outcome = ValueTask.FromResult(Outcome.Refused($"member {_groups.Find(group)?.Status.Node} refuses commands: {trouble}"));
+            outcome = ValueTask.FromResult(RefusedForStall(group));
         }
         else if (WhyDropped(command.Length, out var number) is { } reason)
         {
@@ -189,6 +220,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
         return ProposalTelemetry.IsWanted ? WatchAsync(group, command.Length, outcome) : outcome;
     }
+
+    private Outcome RefusedForStall(GroupId group) =>
+        Outcome.Refused($"member {_groups.Find(group)?.Status.Node} refuses commands: {DiskMonitor.Describe(DiskFault.Stalled)}");
 
     /// <summary>
     /// Returns why a command cannot be proposed now. Otherwise, returns null, counts the command as pending, and gives it a number.
@@ -305,6 +339,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     void ILoopBody<RaftEvent>.Turn(List<RaftEvent> arrived, bool isTick)
     {
         long? started = Metrics.BusyTime.Enabled ? Stopwatch.GetTimestamp() : null;
+        _watchdog.BeginTurn();
         _pace.Hear(arrived, Now);
         if (isTick)
         {
@@ -331,6 +366,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         }
 
         _completions.Flush();
+        _watchdog.EndTurn();
         if (started is { } since)
         {
             Metrics.BusyTime.Add(Stopwatch.GetElapsedTime(since).TotalSeconds);
@@ -339,6 +375,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     void ILoopBody<RaftEvent>.End(List<RaftEvent> rest, Exception? failure)
     {
+        _watchdog.EndTurn();
+
         // These failures are not logged here, because the node logs them with more detail: a failed disk, an unsupported cluster level
         // (format version), or a restart.
         if (

@@ -21,7 +21,7 @@ public sealed class HungDiskTests : IDisposable
         await second.StartAsync();
         await third.StartAsync();
         await Patience.Until(first.StatusAsync, static status => status is { IsLeader: true, Voters.Length: 3 }, "three voters");
-        disk.Freeze();
+        using var frozen = disk.Freeze();
         (await PutAsync(first, "1")).Succeeded();
         (await PutAsync(second, "2")).Succeeded();
         await Patience.Until(
@@ -40,7 +40,7 @@ public sealed class HungDiskTests : IDisposable
         using var disk = new LoopDisk(_folder.File("disk"));
         using var node = new WwNode("a", disk.Path);
         await node.StartAsync();
-        disk.Freeze();
+        using var frozen = disk.Freeze();
         // The outcome of this put is unknown: it may have been written, or may be written later.
         (await PutAsync(node, "1")).Refused(1, "its disk does not finish a write");
         disk.Thaw();

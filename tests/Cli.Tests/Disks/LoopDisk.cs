@@ -39,7 +39,13 @@ internal sealed class LoopDisk : IDisposable
         return at >= 0;
     }
 
-    public void Freeze() => _isFrozen = Run("fsfreeze", "-f", Path) ? true : throw new InvalidOperationException("the disk was not frozen");
+    /// <summary>Blocks all writes. Dispose the result before the nodes, because a process that waits for the disk cannot be killed.</summary>
+    public Frozen Freeze()
+    {
+        _isFrozen = Run("fsfreeze", "-f", Path);
+        Assert.True(_isFrozen);
+        return new(this);
+    }
 
     public void Thaw() => _isFrozen = _isFrozen && !Run("fsfreeze", "-u", Path);
 
@@ -59,5 +65,10 @@ internal sealed class LoopDisk : IDisposable
         )!;
         process.WaitForExit();
         return process.ExitCode == 0;
+    }
+
+    internal readonly struct Frozen(LoopDisk disk) : IDisposable
+    {
+        public void Dispose() => disk.Thaw();
     }
 }

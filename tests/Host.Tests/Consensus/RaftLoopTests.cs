@@ -4,6 +4,7 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Reads;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Testing;
@@ -31,6 +32,36 @@ public sealed class RaftLoopTests
         cluster.Heal();
         Assert.NotNull(await old.Session.Keys.GetAsync("kept", Limit));
         Assert.Null(await old.Session.Keys.GetAsync("lost", Limit));
+    }
+
+    [Fact]
+    public async Task A_node_whose_loop_is_blocked_reports_it_and_refuses_commands_until_the_loop_continues()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, cancellationToken: Limit);
+        var node = await cluster.GetLeaderAsync(Limit);
+        using var disk = new SemaphoreSlim(0);
+        using var entered = new SemaphoreSlim(0);
+        var blocked = Task.Run(() => node.Consensus.Loop.CallAsync(GroupInfo.First, Block), Limit);
+        await entered.WaitAsync(Limit);
+        var read = node.Consensus.Loop.ReadAsync(GroupInfo.First, s_patience, null);
+        Assert.Equal(OutcomeKind.Refused, (await PutAsync(node, "waiting")).Kind);
+        Assert.Equal(FailureReason.Unavailable, (await Assert.ThrowsAsync<WetwareException>(() => read)).Reason);
+        Assert.True(IsStalled());
+        Assert.Equal(OutcomeKind.Refused, (await PutAsync(node, "refused")).Kind);
+
+        disk.Release();
+        Assert.True(await blocked);
+        await Eventually.TrueAsync(() => !IsStalled());
+        Assert.Equal(OutcomeKind.Committed, (await PutAsync(node, "kept")).Kind);
+        Assert.Null(await node.Session.Keys.GetAsync("waiting", Limit));
+
+        bool Block()
+        {
+            entered.Release();
+            return disk.Wait(s_patience, Limit);
+        }
+
+        bool IsStalled() => node.CheckHealth().Conditions.Any(static one => one.Kind == ConditionKind.DiskStalled);
     }
 
     [Fact]

@@ -48,6 +48,9 @@ internal sealed class Completions(Guard guard)
     /// </summary>
     public void Ended() => _endedInTurn++;
 
+    /// <summary>Stops counting a proposal that the Raft loop will never see. Safe for concurrent use.</summary>
+    public void Withdrawn() => Interlocked.Increment(ref _ended.Value);
+
     public void Add(Proposal proposal, Resumption resumption)
     {
         if (resumption == Resumption.Inline)

@@ -102,6 +102,9 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     /// <returns>False if too many events wait, or if the loop has ended.</returns>
     public bool Offer(in T item) => Began(_mailbox.TryOffer(item, out var isIdle), isIdle, _callerTurnsMax);
 
+    /// <inheritdoc cref="Mailbox{T}.Withdraw"/>
+    public List<T> Withdraw(Predicate<T> matches) => _mailbox.Withdraw(matches);
+
     /// <summary>Waits for the current turn, and ends the body.</summary>
     public void Dispose()
     {

@@ -83,6 +83,23 @@ internal sealed class Mailbox<T>(int offersMax)
         }
     }
 
+    /// <summary>Removes and returns the waiting events that match. The others keep their order. Any thread can call it.</summary>
+    public List<T> Withdraw(Predicate<T> matches)
+    {
+        lock (_gate)
+        {
+            if (_isClosed)
+            {
+                return [];
+            }
+
+            var withdrawn = _filling.FindAll(matches);
+            _handedOut += _filling.RemoveAll(matches);
+            Volatile.Write(ref _count, _filling.Count);
+            return withdrawn;
+        }
+    }
+
     /// <summary>Releases the loop, unless an event has arrived.</summary>
     public bool TryEnd()
     {

@@ -229,6 +229,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
         Replicas.StartStored(_env.Folder.LogFolder);
         Folder.Raise(States.Machines.Max(static one => one.Level));
         Loop.Start();
+        _env.Run("the watchdog of the Raft loop", Loop.RunWatchdogAsync);
         if (!StoredLog.Recovery.IsFresh)
         {
             // Compact the heap, because loading the state has allocated much more memory than the state keeps.
