@@ -134,13 +134,39 @@ internal sealed class EntryPoint
             .SelectMany(static type => type.Methods)
             .SelectMany(static method => method.DebugInformation.SequencePoints)
             .FirstOrDefault();
-        var folder = File.Exists(source?.Document.Url) ? Path.GetDirectoryName(source.Document.Url) : null;
+        var folder = source is null ? null : Path.GetDirectoryName(FindSource(source.Document.Url));
         while (folder is not null && Directory.GetFiles(folder, "*.??proj").Length == 0)
         {
             folder = Path.GetDirectoryName(folder);
         }
 
         return folder;
+    }
+
+    /// <summary>Finds a source file by its path in the debug symbols; null if it is not here.</summary>
+    /// <remarks>
+    /// A build with <c>ContinuousIntegrationBuild</c> replaces the root of the repository by "/_/", as in "/_/src/Shop/Program.cs". That
+    /// root is one of the folders above the test's output folder.
+    /// </remarks>
+    private static string? FindSource(string path)
+    {
+        if (File.Exists(path))
+        {
+            return path;
+        }
+
+        if (path.Split('/', 3) is not ["", ['_', ..], var relative])
+        {
+            return null;
+        }
+
+        var root = AppContext.BaseDirectory;
+        while (root is not null && !File.Exists(Path.Combine(root, relative)))
+        {
+            root = Path.GetDirectoryName(root);
+        }
+
+        return root is null ? null : Path.Combine(root, relative);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_options")]
