@@ -30,6 +30,11 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
     private readonly Dictionary<string, Site> _sites = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Family> _families = new(StringComparer.Ordinal);
     private readonly List<Suspect> _suspects = [];
+
+    // A series is the URLs that differ only in their digits, such as the pages of a list. These are the series that have a page with links,
+    // and the URLs of any series that are temporarily redirected out of the crawl's scope.
+    private readonly HashSet<long> _linkedSeries = [];
+    private readonly List<(long Series, MissingUrl Lost, MissingUrl Otherwise)> _diverted = [];
     private bool _hasValues;
 
     /// <summary>
@@ -46,6 +51,11 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
     public bool Holds(PageItem item, PageRows rows, MissingUrl? entry)
     {
         _hasValues |= rows.Values > 0;
+        if (_fields > 0 && HoldsDiverted(item, entry))
+        {
+            return true;
+        }
+
         if (entry is { IsLost: true } || item.Outcome != PageOutcome.Page || !CanonicalUrl.TryParse(item.FinalUrl, out var url))
         {
             return false;
@@ -99,7 +109,8 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
                     }
                     : one.Otherwise
             )
-            .OfType<MissingUrl>();
+            .OfType<MissingUrl>()
+            .Concat(_diverted.Select(one => _linkedSeries.Contains(one.Series) ? one.Lost : one.Otherwise));
     }
 
     private static T Get<T>(Dictionary<string, T> all, string key)
@@ -114,6 +125,32 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
         var path = url.Path.TrimEnd('/');
         var query = url.PathAndQuery[url.Path.Length..].ToString();
         return $"{path[(path.LastIndexOf('/') + 1)..]}?{string.Concat(query.Where(char.IsAsciiDigit))}";
+    }
+
+    /// <summary>
+    /// Looks for a waiting room on another site. If "/list/6" is a page with links and "/list/7" is temporarily redirected out of scope,
+    /// the rest of the list is missing. If "/out/6" and "/out/7" are both redirected, they are just links to other sites.
+    /// </summary>
+    private bool HoldsDiverted(PageItem item, MissingUrl? entry)
+    {
+        if (!CanonicalUrl.TryParse(item.Url, out var url) || !url.PathAndQuery.ContainsAnyInRange('0', '9'))
+        {
+            return false;
+        }
+
+        var series = Row.DigestOf(url.Authority + string.Concat(url.PathAndQuery.ToString().Where(static one => !char.IsAsciiDigit(one))));
+        if (item is { Outcome: PageOutcome.Page, Links: > 0 } && !item.IsRedirectTemporary)
+        {
+            _linkedSeries.Add(series);
+        }
+
+        if (entry is not { IsLost: false } || !item.IsRedirectTemporary || PageReport.ProblemOf(item) != FetchProblem.OutOfScope)
+        {
+            return false;
+        }
+
+        _diverted.Add((series, new(item, MissingKind.Wall, $"it is redirected for now to {item.FinalUrl}, unlike similar URLs"), entry));
+        return true;
     }
 
     private bool IsBare(PageItem item)

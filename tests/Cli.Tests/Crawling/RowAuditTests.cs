@@ -167,6 +167,24 @@ public sealed class RowAuditTests : IDisposable
         Assert.Equal(5UL, Audit(shop, new()).Lost);
     }
 
+    [Theory]
+    [InlineData("/list/10", true, 1UL)]
+    [InlineData("/list/10", false, 0UL)]
+    [InlineData("/list/chat", true, 0UL)]
+    [InlineData("/out/10", true, 0UL)]
+    public void A_first_run_loses_a_page_of_a_list_that_is_sent_to_another_site_for_now(string path, bool isTemporary, ulong lost)
+    {
+        var list = Alias(Product(0), "/list/9") with { Items = [], Links = 9 };
+        var away = Alias(Failure(0, 307), path) with
+        {
+            Outcome = PageOutcome.Refused,
+            Error = "redirected out of scope",
+            FinalUrl = "http://queue.example/",
+            IsRedirectTemporary = isTemporary,
+        };
+        Assert.Equal(lost, Audit([away, list, .. Shop(static i => Product(i) with { Links = 20 })], new()).Lost);
+    }
+
     [Fact]
     public void A_first_run_loses_a_list_without_links_and_a_start_page_that_gives_nothing()
     {
