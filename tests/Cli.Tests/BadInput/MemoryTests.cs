@@ -16,7 +16,7 @@ public sealed class MemoryTests
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_idle_node_returns_the_memory_of_removed_messages()
+    public async Task An_idle_node_keeps_no_memory_for_removed_messages()
     {
         using var folder = new Folder();
         using var node = new WwNode("a", folder.FullPath);
@@ -28,8 +28,6 @@ public sealed class MemoryTests
         {
             await queue.PublishAsync(payload, default, Limit);
         }
-
-        Assert.InRange(await ResidentAsync(node), empty + 120, long.MaxValue);
 
         // A new member reads all payloads when it checks the snapshot.
         using var late = new WwNode("b", folder.FullPath, node.Address);

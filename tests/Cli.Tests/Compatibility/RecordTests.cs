@@ -32,7 +32,7 @@ public sealed class RecordTests : IDisposable
     [InlineData(Shrink + "sum 1 > tests/Released/checksums.txt; commit", "may only grow")]
     [InlineData(Shrink + "sum 1 > tests/Released/checksums.txt; commit; git clone -q --depth 2 file://$PWD c; cd c", "may only grow")]
     [InlineData("rm Core/PublicAPI.Shipped.txt", "is missing")]
-    [InlineData("echo '*REMOVED*B' > Core/PublicAPI.Unshipped.txt", "removes released API")]
+    [InlineData("echo '*REMOVED*B' > Core/PublicAPI.Unshipped.txt", "removes B; keep the member")]
     [InlineData("echo 'dotnet_diagnostic.RS0017.severity = none' > .editorconfig", "configures RS0017")]
     [InlineData("echo > Core/Core.csproj", "its API is not checked")]
     [InlineData("echo > Native.sln", "its API is not checked")]

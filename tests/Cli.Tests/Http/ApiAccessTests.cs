@@ -130,7 +130,7 @@ public sealed class ApiAccessTests
         );
 
         using var watch = (await web.BeginAsync("GET /watch/keys?prefix=shop/", login)).EnsureSuccessStatusCode();
-        await File.WriteAllTextAsync(policy + ".new", $"[peer.{shop.Peer}]\nview = true");
+        await File.WriteAllTextAsync(policy + ".new", $"[peer.{shop.Peer}]\nview = true\n[peer.{clerk.Peer}]\nmachines = true");
         File.Move(policy + ".new", policy, overwrite: true);
         node.Reload();
         await Patience.For(watch.Content.ReadAsStringAsync(), "the end of the watch");

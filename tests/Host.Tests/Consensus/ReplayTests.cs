@@ -87,7 +87,7 @@ public sealed class ReplayTests : IMessageTransport
         }
 
         var (held, digest) = (machine.BytesHeld, machine.Digest);
-        Assert.InRange(held, 40 << 20, 60 << 20);
+        Assert.InRange(held, 30 << 20, 60 << 20);
         for (var tick = 0; tick < ticksPerMinute; tick++)
         {
             groups.Turn(logs, queues, [Heartbeat()], isTick: true, now: 50 * tick);

@@ -283,15 +283,8 @@ public sealed class HostedLifecycleTests : IDisposable
         return Assert.Single(report.Entries).Value.Status;
     }
 
-    /// <summary>A client has no signal for the state of its connection.</summary>
-    private static Task UntilAsync(IHost host, HealthStatus readiness)
-    {
-        return host.Services.GetService<WetwareNode>() is { } node
-            ? node.UntilGroupsAsync(HoldsAsync)
-            : Processes.Dialogue.UntilAsync(HoldsAsync);
-
-        async Task<bool> HoldsAsync() => await StatusAsync(host, "ready") == readiness;
-    }
+    private static Task UntilAsync(IHost host, HealthStatus readiness) =>
+        Eventually.TrueAsync(async () => await StatusAsync(host, "ready") == readiness);
 
     private WetwareOptions Options(string name) =>
         WetwareOptions.Default with

@@ -98,12 +98,11 @@ public sealed class OrdersSampleTests : IAsyncDisposable
         _copies[copy] = OrdersApp.Build(builder);
         await _copies[copy]!.StartAsync(Limit);
         await NodeOf(copy).WhenReadyAsync(Limit);
-        await NodeOf(copy)
-            .UntilGroupsAsync(async () =>
-            {
-                using var answer = await _http.GetAsync(At(copy, "/ready"), Limit);
-                return answer.IsSuccessStatusCode;
-            });
+        await Eventually.TrueAsync(async () =>
+        {
+            using var answer = await _http.GetAsync(At(copy, "/ready"), Limit);
+            return answer.IsSuccessStatusCode;
+        });
     }
 
     /// <summary>Places orders one after another, and repeats each at the next copy until one accepts it.</summary>
