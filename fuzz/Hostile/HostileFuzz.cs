@@ -45,6 +45,8 @@ internal static class HostileFuzz
         {
             Description = "One member of the consensus sends forged messages, instead of all attacks.",
         };
+        var list = new Command("list", "Prints the names of the attacks over the network. Fails if it does not know an RPC interface.");
+        list.SetAction(static _ => Array.ForEach(Attacker.All, static attack => Console.WriteLine(attack.Name)));
         var command = new Command(
             "hostile",
             "Real nodes under attack: floods, garbage, half messages, false members, beside honest clients."
@@ -56,6 +58,7 @@ internal static class HostileFuzz
             only,
             from,
             traitor,
+            list,
             Attacker.Command(),
         };
         command.SetAction(

@@ -31,6 +31,9 @@ internal static class Ways
     private static readonly Step s_provided = Call(Registry.TypeId, 0, [0, 10], static (content, _) =>
         content.InitStruct(new StructSize(1, 1)).GetPointer(0).InitStruct(new StructSize(1, 3)).GetPointer(0).SetText("flood")
     );
+    private static readonly Step s_cut = Call(Consensus.TypeId, 20, [1, 0], static (content, _) =>
+        content.InitStruct(new StructSize(1, 0)).SetUInt64(0, 1)
+    );
     private static readonly Step s_relayed = new(Relay.TypeId, 0, null, static (content, peer) =>
         content.InitStruct(new StructSize(0, 2)).GetPointer(0).SetData(peer.Node.Bytes)
     );
@@ -67,10 +70,12 @@ internal static class Ways
         ["BlobStore"] = new([0, 13]),
         ["MachineService"] = new([0, 14]),
         ["HttpService"] = new([0, 15]),
+        ["ProgramService"] = new([0, 16]),
         ["Relay"] = new(null),
         ["Relay.Bytes"] = new([0], s_relayed),
         ["Guide"] = new([2]),
         ["Consensus"] = new([1, 0]) { AsPeer = true },
+        ["Consensus.Cut"] = new([0], s_cut) { AsPeer = true },
         ["Gossip"] = new([1, 1]) { AsPeer = true },
     };
 
