@@ -15,6 +15,15 @@ internal sealed class ReplicationOracle(Simulation world) : RuleOracle
     public override void Sent(SimMember member, in Message message)
     {
         Note(member.Raft.HardState.Commit, isLeader: member.Raft.SoftState.Role == Role.Leader);
+
+        // A follower checks such a commit index against its log, so the mistake would show only as a false report of lost entries.
+        if (message.Type == MessageType.MsgHeartbeat && message.Commit > _acknowledged.GetValueOrDefault((message.Term, message.To)))
+        {
+            throw member.Oracle.Failure(
+                $"leader {member.Id} tells node {message.To} to commit {message.Commit}, which it has not acknowledged"
+            );
+        }
+
         if (message is { Type: MessageType.MsgAppResp, Context: Message.LostEntries } && message.Term == member.Raft.HardState.Term)
         {
             member.Oracle.Require(
