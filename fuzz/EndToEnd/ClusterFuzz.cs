@@ -105,9 +105,12 @@ internal static class ClusterFuzz
             var passed = keepsGoing
                 ? await SurveyAsync(scenario, options, SeedsOf(options), null, stop)
                 : await ClusterSimulator.RunAsync(scenario, options, stop);
-            var different = compares
-                ? passed.Except(await SurveyAsync(scenario, options, passed.Select(static run => run.Seed).Reverse(), null, stop)).ToList()
-                : [];
+            var again = compares
+                ? await SurveyAsync(scenario, options, passed.Select(static run => run.Seed).Reverse(), null, stop)
+                : passed;
+
+            // Only ClusterSimulator lists the static fields that it has not reset, so the gaps of equal runs can differ.
+            var different = passed.Select(WithoutGaps).Except(again.Select(WithoutGaps)).ToList();
             different.ForEach(static run => Console.WriteLine($"FAILED: seed {run.Seed} had another schedule in the second process"));
             Console.WriteLine($"{passed.Count} runs passed, with {passed.Sum(static run => run.Elapsed.TotalMinutes):F0} virtual minutes");
             return different.Count > 0 || (keepsGoing && passed.Count < options.Runs) ? 1 : 0;
@@ -126,6 +129,8 @@ internal static class ClusterFuzz
         coverage.Print();
         return passed.Count < options.Runs ? 1 : 0;
     }
+
+    private static ClusterRun WithoutGaps(ClusterRun run) => run with { Unchecked = [] };
 
     private static IEnumerable<ulong> SeedsOf(ClusterSimulatorOptions options) =>
         Enumerable.Range(0, options.Runs).Select(number => options.Seed!.Value + (ulong)number);

@@ -109,8 +109,8 @@ def serve(answer: Answer) -> Iterator[str]:
 
 def crawl(arguments: Sequence[str]) -> list[dict[str, Any]]:
     with tempfile.TemporaryDirectory() as data:
-        # A lost page is printed, and its caller finds no item for it.
-        command = [WW, "crawl", "--data", data, "--ignore-robots", "--accept-loss=100%", "--out", "-", *arguments]
+        # A lost page is printed, and its caller finds no item for it. Generated selectors may match nothing on any page.
+        command = [WW, "crawl", "--data", data, "--ignore-robots", "--accept-loss=100%", "--accept-drop=100%", "--out", "-", *arguments]
         ended = subprocess.run(command, capture_output=True, timeout=1800)
     if ended.returncode != 0:
         raise SystemExit(ended.stderr.decode())
