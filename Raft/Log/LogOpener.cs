@@ -107,13 +107,17 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         log.Snapshots.Load(names, _garbage);
         var replay = new Replayer(log);
         var last = Replay(replay, out var report);
-        var next = Math.Max(1, Math.Max(last.NextSequence, Highest(static slot => slot.Batch + 1)));
-        if (lacksTail)
+
+        // The state file names only batches that were synced. Say it names batch 40, and the segments end with 39. Then batch 40 was not
+        // torn by a crash, but acknowledged and later destroyed. A missing newest segment had at least one batch more.
+        var firstMissing = Math.Max(1, last.NextSequence);
+        var next = Math.Max(firstMissing, Highest(static slot => slot.Batch + 1)) + (lacksTail ? 1UL : 0);
+        if (next > firstMissing)
         {
-            // The newest segment is missing. Leave a gap in the batch numbers, so that each later start detects the loss too.
-            replay.OnHole(next, next);
-            next++;
-            (last, report) = (last with { LastRecordBytes = 0 }, report with { LostBatches = report.LostBatches + 1 });
+            // Leave a gap in the batch numbers, so that each later start detects the loss too.
+            replay.OnHole(firstMissing, next - 1);
+            last = last with { LastRecordBytes = 0 };
+            report = report with { LostBatches = report.LostBatches + (next - firstMissing), TornBytes = 0 };
         }
 
         foreach (var group in log.Groups)

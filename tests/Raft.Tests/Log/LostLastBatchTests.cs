@@ -1,0 +1,37 @@
+using Wetware.Fuzz.Log;
+using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
+
+namespace Wetware.Raft.Tests.Log;
+
+public sealed class LostLastBatchTests
+{
+    [Theory]
+    [InlineData(false, 0UL)]
+    [InlineData(true, 1UL)]
+    public void Each_start_tells_it_from_a_torn_write_if_the_state_file_names_it(bool writesStateFile, ulong lost)
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        WriteAheadLog.Open(disk, Logs.Small).Dispose();
+        ulong last;
+        using (var log = WriteAheadLog.Open(disk, Logs.Small))
+        {
+            log.Group(new(1)).Append(1, 1, 1);
+            log.Commit();
+            log.Group(new(1)).Append(1, 2, 2);
+            last = log.OpenBatch;
+            log.Commit();
+            Assert.True(!writesStateFile || log.Room.Reclaim() > 0);
+        }
+
+        Assert.True(Logs.TryLose(disk, last));
+        for (var term = 0UL; term < 3; term++)
+        {
+            using var log = WriteAheadLog.Open(disk, Logs.Small);
+            var group = log.Group(new(1));
+            Assert.Equal((lost, lost > 0, term), (log.Recovery.LostBatches, group.IsTailUncertain, group.HardState.Term.Value));
+            group.SetHardState(new(new(term + 1), new(2), default));
+            log.Commit();
+        }
+    }
+}
