@@ -478,13 +478,10 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         {
             var start = _loader.Peek(file, number, 2 * _options.SectorBytes);
             SegmentHeader.Verify(start, number, _options.Identity.Incarnation, name);
-            if (
-                RecordHeader.IsIntact(start.Slice(_options.SectorBytes, RecordHeader.Bytes), salt)
-                && RecordHeader.Read(start[_options.SectorBytes..]) is { Type: RecordType.Link } quick
-            )
+            if (IntactLink(start, salt) is { } link)
             {
                 isUsed = true;
-                return LinkRecord.Of(quick);
+                return link;
             }
         }
 
@@ -499,8 +496,16 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             _newestZeroBytes = zeroBytes;
         }
 
-        return finder.Link;
+        // An intact link counts even if the rest of its batch is lost, as it will once the segment is no longer the newest. Otherwise this
+        // start would replay the previous segment beyond its linked end, and rely on entries that the next start does not find.
+        return IntactLink(segment, salt) ?? finder.Link;
     }
+
+    private LinkRecord? IntactLink(ReadOnlySpan<byte> segment, uint salt) =>
+        RecordHeader.IsIntact(segment.Slice(_options.SectorBytes, RecordHeader.Bytes), salt)
+        && RecordHeader.Read(segment[_options.SectorBytes..]) is { Type: RecordType.Link } header
+            ? LinkRecord.Of(header)
+            : null;
 
     private ScanResult Replay(Replayer replay, out RecoveryReport report)
     {

@@ -34,4 +34,27 @@ public sealed class LostLastBatchTests
             log.Commit();
         }
     }
+
+    [Fact]
+    public void Each_start_finds_the_same_loss_if_only_the_link_is_left_of_its_copy()
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        for (var index = 1UL; index <= 2; index++)
+        {
+            // The second start begins its segment with a link and a copy of entry 1. They take two sectors, and their frame a third.
+            using var log = WriteAheadLog.Open(disk, Logs.Small);
+            log.Group(new(1)).Append(1, index, index, bytes: 600);
+            log.Group(new(1)).SetHardState(new(new(1), default, new(index)));
+            log.Commit();
+        }
+
+        var (newest, _) = Logs.Find(disk, Logs.Payload(1, 2, 600));
+        disk.CorruptSector(newest, 2L * Logs.Small.SectorBytes);
+        disk.CorruptSector(newest, 3L * Logs.Small.SectorBytes);
+        for (var start = 0; start < 2; start++)
+        {
+            using var log = WriteAheadLog.Open(disk, Logs.Small);
+            Assert.Equal((1UL, 1UL), (log.Recovery.LostBatches, Assert.Single(log.Group(new(1)).Unknown()).Index.Value));
+        }
+    }
 }
