@@ -39,7 +39,7 @@ public sealed class ClockTests : IDisposable
         if (off[0] == '-')
         {
             await after.Log.FirstAsync(
-                static line => line.Contains("behind the time of the last start", StringComparison.Ordinal),
+                static line => line.Contains("behind the latest time at which this node has started", StringComparison.Ordinal),
                 "a word on the clock"
             );
         }

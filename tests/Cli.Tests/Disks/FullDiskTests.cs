@@ -3,6 +3,7 @@ using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Queues;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
@@ -291,9 +292,13 @@ public sealed class FullDiskTests : IDisposable
 
         (await Ww.RunAsync("queue", "purge", "t", "--yes", "--join", leader.Address)).Succeeded();
 
-        // One more disk is enough for a majority.
+        // One more disk is enough for a majority. The leader still reports the other one while it is full.
         disk.MakeRoom();
-        await Patience.Until(leader.StatusAsync, static status => status is { Note: "" }, "the end of the note");
+        await Patience.Until(
+            leader.StatusAsync,
+            static status => status?.Conditions.All(static one => one.Kind == ConditionKind.MemberCannotStore) == true,
+            "a majority that can store"
+        );
         await PublishAsync(commands, queue);
         Assert.True(acknowledged > 0);
         Assert.Equal(1UL, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
