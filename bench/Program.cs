@@ -29,7 +29,6 @@ Area[] areas =
     new(Wetware.Bench.Rpc.Driver.Command(), "smoke") { Full = "compare" },
     new(Wetware.Bench.Crawls.CrawlBench.Command(), "--pages 200 --runs 1"),
     new(Wetware.Bench.Crawls.ScrapeBench.Command(), Directory.Exists(Wetware.Bench.Crawls.ScrapeBench.Manual) ? ["--pages 50 --list"] : []),
-    new(Wetware.Bench.Pages.ContentLibraries.Command()),
     new(Wetware.Bench.Crawls.FrontierBench.Command(), "--urls 20000 --hosts 100 --cancel"),
     new(Wetware.Bench.Crawls.LargeCrawlBench.Command()),
     new(Wetware.Bench.Crawls.FirstPageBench.Command(), "--delayed 1 --silent 1 --runs 1"),
@@ -47,6 +46,7 @@ return Areas.Run(
     [
         new(Wetware.Bench.Brokers.BrokerBench.QuickCommand(), "--smoke"),
         .. areas,
+        new(Wetware.Bench.Pages.ContentLibraries.Command()),
         new(Wetware.Bench.Reports.AllBench.Command(areas)),
         new(Wetware.Bench.Reports.PublishBench.Command(areas)),
     ],

@@ -25,7 +25,8 @@ jobs:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/prepare
-      - run: bash .ci/nightly ${{ matrix.area }}
+      # Only root can cut links, fill disks and set clocks. For other users, the runs leave these faults out.
+      - run: sudo -E env "PATH=$PATH" bash .ci/nightly ${{ matrix.area }}
       - if: always() && matrix.area == 'mutants'
         uses: actions/upload-artifact@v7
         with: { name: mutants, path: artifacts/mutants/*/report.txt }
@@ -34,12 +35,14 @@ jobs:
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
-        with: { global-json-file: global.json }
-      - run: sudo apt-get update && sudo apt-get install -y capnproto libcapnp-dev etcd-server nats-server rabbitmq-server
+      - uses: ./.github/actions/prepare
+      - run: sudo apt-get install -y capnproto libcapnp-dev etcd-server nats-server rabbitmq-server redis-server python3-doc
       - uses: actions/cache@v5
         with: { path: artifacts/history.jsonl, key: "bench-${{ github.run_id }}", restore-keys: bench- }
-      - run: dotnet run -c Release --project bench -- all --report artifacts/bench.html --history artifacts/history.jsonl
+      # All areas together need more time and disk space than a runner has. The area `bench` above runs the others briefly.
+      - run: >-
+          dotnet run -c Release --project bench -- all --report artifacts/bench.html --history artifacts/history.jsonl
+          machine broker failover idle http embed locks grains capnp rpc raft log queue crawl scrape checker simulator wasm
       - if: always()
         uses: actions/upload-artifact@v7
         with: { name: bench, path: artifacts }

@@ -11,7 +11,7 @@ namespace Wetware.Bench.Crawls;
 /// </summary>
 internal static class ScrapeBench
 {
-    public const string Manual = "/usr/share/doc/python3.11/html";
+    public const string Manual = "/usr/share/doc/python3-doc/html";
 
     private const string Spider = """
         import sys, scrapy
@@ -40,7 +40,7 @@ internal static class ScrapeBench
     {
         var source = new Option<string>("--site")
         {
-            Description = "A folder of pages with an index.html. The default is in Debian's python3.11-doc.",
+            Description = "A folder of pages with an index.html. The default is in Debian's python3-doc.",
             DefaultValueFactory = _ => Manual,
         };
         var pages = new CountOption("--pages", 100_000, "The most pages of the folder to serve.", 1);
