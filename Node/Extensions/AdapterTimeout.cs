@@ -7,8 +7,8 @@ namespace Wetware.Extensions;
 /// <summary>
 /// Gives the calls of an adapter, such as the cache, a timeout that is much shorter than the client's own. Safe for concurrent use.
 /// </summary>
-/// <param name="keys">The keys of the adapter.</param>
-/// <param name="timeout">The time for a call.</param>
+/// <param name="keys">The client of the replicated keys in which the adapter stores its data.</param>
+/// <param name="timeout">The longest time that one call may take.</param>
 /// <param name="option">The name of the option that sets the timeout, for error messages.</param>
 internal sealed class AdapterTimeout(KeyClient keys, TimeSpan timeout, string option)
 {

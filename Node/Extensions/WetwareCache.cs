@@ -11,12 +11,13 @@ namespace Wetware.Extensions;
 
 /// <summary>
 /// A distributed cache in replicated keys. Each entry is one key with a time to live. Its value starts with two little-endian 64-bit
-/// numbers of milliseconds, which are 0 if absent: the absolute expiration since 1970, and the sliding one. Safe for concurrent use.
+/// numbers of milliseconds, which are 0 if absent: the absolute expiration as Unix time, and the length of the sliding expiration. Safe for
+/// concurrent use.
 /// </summary>
-/// <param name="keys">The keys.</param>
-/// <param name="prefix">The start of the keys of the entries.</param>
+/// <param name="keys">The client of the replicated keys.</param>
+/// <param name="prefix">The prefix of the replicated keys that hold the entries.</param>
 /// <param name="time">The clock for absolute expirations.</param>
-/// <param name="timeout">Limits each call.</param>
+/// <param name="timeout">Limits the duration of each call.</param>
 internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider time, AdapterTimeout timeout) : IBufferDistributedCache
 {
     private const int HeaderBytes = 2 * sizeof(long);
@@ -148,8 +149,8 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
     }
 
     /// <summary>
-    /// Returns the cluster's key for a cache key. A cache key that is too long is replaced by '#' and its hash. So is a cache key that
-    /// starts with '#', so that none collide.
+    /// Returns the cluster's key for a cache key. A cache key that is too long is replaced by '#' and its hash. A cache key that starts
+    /// with '#' is hashed too, so that it cannot equal the replacement of another key.
     /// </summary>
     private string KeyOf(string key)
     {

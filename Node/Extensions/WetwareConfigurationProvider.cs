@@ -6,9 +6,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Extensions;
 
 /// <summary>
-/// Lists the keys again after each change, so that the keys of a transaction change together, and a burst of changes causes few reloads. A
-/// value with a time to live is dropped at its deadline by this host's clock, because the cluster may be unreachable then, or may keep the
-/// key for a grace period.
+/// Provides configuration from replicated keys. It lists all its keys again after each change, so that the keys of a transaction change
+/// together, and a burst of changes causes few reloads. A value with a time to live is dropped at its deadline by this host's clock,
+/// because the cluster may be unreachable then, or may keep the key for a grace period.
 /// </summary>
 internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfigurationSource source) : ConfigurationProvider, IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
     /// <summary>Ends the current watch. A watch changes the values only under the lock, and only until this is cancelled.</summary>
     private CancellationTokenSource? _stop;
 
-    // The last listing, and the timer that runs while one of its values has a deadline. Both are used under the lock.
+    // The values from the last listing of the keys, and the timer that runs while one of them has a deadline. Both are used under the lock.
     private Dictionary<string, Setting> _listed = [];
     private ITimer? _expiry;
     private DateTimeOffset? _nextDeadline;

@@ -4,10 +4,10 @@ using Wetware.Client;
 namespace Wetware.Extensions;
 
 /// <summary>Configuration from the replicated keys with a prefix. A slash in the rest of a key separates sections, like a colon.</summary>
-/// <param name="keys">The keys. Their client or node must outlive the configuration.</param>
+/// <param name="keys">The access to the replicated keys. The client or node that provides it must outlive the configuration.</param>
 public sealed class WetwareConfigurationSource(KeyClient keys) : IConfigurationSource
 {
-    /// <summary>The start of the keys; by default, "config/".</summary>
+    /// <summary>The prefix of the keys to load, which is removed from their names; by default, "config/".</summary>
     public string Prefix { get; set; } = "config/";
 
     /// <summary>Whether the application starts without these values if the cluster does not answer. They are loaded once it does.</summary>

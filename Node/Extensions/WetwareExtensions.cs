@@ -24,7 +24,7 @@ public static class WetwareExtensions
     /// expiration is also a write.
     /// </summary>
     /// <param name="services">The host's services, with a node or a client.</param>
-    /// <param name="prefix">The start of the keys, which nothing else may use: 1 to 512 bytes.</param>
+    /// <param name="prefix">The prefix of the replicated keys, which nothing else may use: 1 to 512 bytes.</param>
     public static IServiceCollection AddWetwareCache(this IServiceCollection services, string prefix = "cache/")
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -38,11 +38,11 @@ public static class WetwareExtensions
     }
 
     /// <summary>
-    /// Stores the key ring in the cluster, so that all instances can read each other's cookies. The keys are not encrypted unless you also
-    /// call a method such as <c>ProtectKeysWithCertificate</c>.
+    /// Stores the key ring in the cluster, so that all instances can read each other's cookies. The Data Protection keys are stored
+    /// unencrypted unless you also call a method such as <c>ProtectKeysWithCertificate</c>.
     /// </summary>
     /// <param name="builder">Data Protection, in a host with a node or a client.</param>
-    /// <param name="prefix">The start of the keys, which nothing else may use: 1 to 512 bytes.</param>
+    /// <param name="prefix">The prefix of the replicated keys, which nothing else may use: 1 to 512 bytes.</param>
     public static IDataProtectionBuilder PersistKeysToWetware(this IDataProtectionBuilder builder, string prefix = "data-protection/")
     {
         ArgumentNullException.ThrowIfNull(builder);

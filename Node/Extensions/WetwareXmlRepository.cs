@@ -8,14 +8,14 @@ using Wetware.Core;
 namespace Wetware.Extensions;
 
 /// <summary>The key ring of Data Protection, with each XML element in a replicated key. Safe for concurrent use.</summary>
-/// <param name="keys">The keys.</param>
-/// <param name="prefix">The start of the keys of the elements.</param>
-/// <param name="timeout">Limits each read and write.</param>
+/// <param name="keys">The client of the replicated keys.</param>
+/// <param name="prefix">The prefix of the replicated keys that hold the elements.</param>
+/// <param name="timeout">Limits the duration of each read and write.</param>
 internal sealed class WetwareXmlRepository(KeyClient keys, string prefix, AdapterTimeout timeout) : IDeletableXmlRepository
 {
     public IReadOnlyCollection<XElement> GetAllElements() => List().ConvertAll(Parse);
 
-    /// <remarks>The friendly name can be absent or repeated, so it is not part of the key.</remarks>
+    /// <remarks>The friendly name can be absent or repeated, so it is not part of the replicated key's name.</remarks>
     public void StoreElement(XElement element, string friendlyName)
     {
         ArgumentNullException.ThrowIfNull(element);
@@ -24,7 +24,8 @@ internal sealed class WetwareXmlRepository(KeyClient keys, string prefix, Adapte
     }
 
     /// <remarks>
-    /// Stops at the first failed deletion. If a revocation were deleted while the revoked key remains, that key would be valid again.
+    /// Stops at the first failed deletion. If a revocation element were deleted while the Data Protection key that it revokes remains, that
+    /// key would be valid again.
     /// </remarks>
     public bool DeleteElements(Action<IReadOnlyCollection<IDeletableElement>> chooseElements)
     {
@@ -47,7 +48,9 @@ internal sealed class WetwareXmlRepository(KeyClient keys, string prefix, Adapte
         }
     }
 
-    /// <exception cref="WetwareException">The value is not XML. Skipping it could make a revoked key valid again.</exception>
+    /// <exception cref="WetwareException">
+    /// The value is not XML. It could be a damaged revocation, so skipping it could make a revoked Data Protection key valid again.
+    /// </exception>
     private static XElement Parse(KeyEntry entry)
     {
         try

@@ -2,7 +2,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
-/// <summary>The former name of <see cref="QueueLimits"/>, with the present values.</summary>
+/// <summary>The former name of <see cref="QueueLimits"/>, whose constants it repeats.</summary>
 public static class Limits
 {
     /// <inheritdoc cref="QueueLimits.CommandBytesMax"/>

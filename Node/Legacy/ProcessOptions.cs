@@ -1,7 +1,8 @@
 namespace Wetware.Host;
 
 /// <summary>
-/// Keeps the qualified name <c>Wetware.Host.ProcessOptions.Default</c> compiling. The simple name is an alias of the real type.
+/// Keeps the qualified name <c>Wetware.Host.ProcessOptions.Default</c> compiling. The unqualified name <c>ProcessOptions</c> is a global
+/// using alias of the real type.
 /// </summary>
 public static class ProcessOptions
 {

@@ -10,7 +10,10 @@ public static class QueueClientExtensions
 {
     extension(QueueClient client)
     {
-        /// <summary>Executes a command exactly once. Every exceeded capacity limit is reported as <see cref="QueueStatus.Full"/>.</summary>
+        /// <summary>
+        /// Executes a command exactly once. An exceeded limit of a queue or an account is reported as <see cref="QueueStatus.Full"/>, or as
+        /// <c>QueuesFull</c> if the command creates a queue.
+        /// </summary>
         /// <exception cref="QueueUnavailableException">No quorum answered in time.</exception>
         public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellation = default)
         {

@@ -6,7 +6,7 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Legacy;
 
-/// <summary>Other members that were renamed, or moved to another type.</summary>
+/// <summary>The former names and signatures of members that were renamed, extended, or moved to another type.</summary>
 public static class RenamedExtensions
 {
     extension(ProcessOptions options)

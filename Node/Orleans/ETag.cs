@@ -8,8 +8,8 @@ internal static class ETag
     public static string Of(ulong revision) => revision.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// Returns "revision+count" for a <see cref="LargeState"/> that is split over further keys. The count tells the next write how many of
-    /// those keys to replace.
+    /// Returns "revision+count" for a <see cref="LargeState"/> that is split over further keys. The count is the number of keys besides the
+    /// first, and tells the next write how many to replace or delete.
     /// </summary>
     public static string Of(ulong revision, int further) => further == 0 ? Of(revision) : $"{Of(revision)}+{Of((ulong)further)}";
 

@@ -5,7 +5,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Orleans;
 
-/// <summary>One key for each state of a grain, written by compare-and-swap. A <see cref="LargeState"/> can have further keys.</summary>
+/// <summary>
+/// Stores each state of a grain in one replicated key, which it writes by compare-and-swap. A <see cref="LargeState"/> can have further
+/// keys.
+/// </summary>
 internal sealed class GrainStorage(KeyStore store, IGrainStorageSerializer serializer, IActivatorProvider activators) : IGrainStorage
 {
     private const int ReadAttemptsMax = 20;

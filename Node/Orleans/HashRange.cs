@@ -3,7 +3,9 @@ using System.Numerics;
 
 namespace Wetware.Orleans;
 
-/// <summary>A range of the ring of grain hashes. It wraps around unless it begins before its end.</summary>
+/// <summary>
+/// A range of the ring of grain hashes. If <c>Begin</c> is not less than <c>End</c>, the range wraps around from the highest hash to 0.
+/// </summary>
 /// <param name="Begin">Exclusive.</param>
 /// <param name="End">Inclusive.</param>
 internal readonly record struct HashRange(uint Begin, uint End)

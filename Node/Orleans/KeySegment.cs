@@ -7,7 +7,7 @@ namespace Wetware.Orleans;
 /// <summary>Encodes names as the parts of a key between slashes. Different names give different segments. This is a stored format.</summary>
 internal static class KeySegment
 {
-    /// <summary>The longest segment, so that four segments and the prefix fit in a key.</summary>
+    /// <summary>The maximum length of a segment in bytes, so that four segments and the configured prefix fit in a key.</summary>
     private const int LengthMax = 200;
 
     public static string Of(string name) => Of(Encoding.UTF8.GetBytes(name));

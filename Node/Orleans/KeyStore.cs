@@ -5,7 +5,9 @@ using Wetware.Core;
 
 namespace Wetware.Orleans;
 
-/// <summary>The keys of one Orleans service. Each call has a timeout, and fails with an exception that Orleans can serialize.</summary>
+/// <summary>
+/// The replicated keys of one Orleans service id. Each call has a timeout, and fails with an exception that Orleans can serialize.
+/// </summary>
 internal sealed class KeyStore
 {
     private const int PrefixBytesMax = 128;
@@ -34,7 +36,7 @@ internal sealed class KeyStore
         Root = $"{options.Prefix}{KeySegment.Of(serviceId)}/";
     }
 
-    /// <summary>The start of the service's keys.</summary>
+    /// <summary>The prefix that all keys of the service share.</summary>
     public string Root { get; }
 
     private KeyClient Keys => _session.Keys.In(_group);
@@ -97,8 +99,8 @@ internal sealed class KeyStore
         new($"Wetware key '{key}': {failure.Message} ({failure.Reason})");
 
     /// <summary>
-    /// Runs a call with the timeout. After a conflict, it returns the default value. Its exceptions have no inner exception, which could be
-    /// of a Wetware type that Orleans cannot serialize.
+    /// Runs a call with the timeout. If a key does not have the expected revision, it returns the default value of <c>T</c>. Its exceptions
+    /// have no inner exception, which could be of a Wetware type that Orleans cannot serialize.
     /// </summary>
     [SuppressMessage("Design", "MA0054", Justification = "Orleans cannot serialize an inner exception of Wetware.")]
     private async Task<T> RunAsync<T>(string key, Func<CancellationToken, Task<T>> call, CancellationToken stop)

@@ -5,9 +5,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Orleans;
 
 /// <summary>
-/// A state that exceeds one value, such as the subscriptions of a stream. It is compressed with Brotli, and cut into parts. The first is in
-/// the key of the state, after a mark, the size of the state and the number of further parts, as little-endian 32-bit numbers. Part N is in
-/// the key with "/N" appended. This is a stored format.
+/// A grain state that is too large for the value of one key, such as the subscriptions of a stream. It is compressed with Brotli, and cut
+/// into parts. The state's own key holds a 16-byte marker, the uncompressed size, the number of further parts, and the first part. The two
+/// numbers are little-endian and have 32 bits. Part N is in the key with "/N" appended. This is a stored format.
 /// </summary>
 internal static class LargeState
 {

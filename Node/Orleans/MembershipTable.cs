@@ -21,7 +21,7 @@ internal sealed class MembershipTable(KeyStore store, IOptions<ClusterOptions> o
 
     private string Heartbeats => Table + "heartbeat/";
 
-    /// <remarks>A table without keys has version 0.</remarks>
+    /// <remarks>Writes nothing, because a table without keys reads as version 0.</remarks>
     public Task InitializeMembershipTableAsync(bool tryInitTableVersion, CancellationToken cancellationToken = default) =>
         store.AwaitQuorumAsync(cancellationToken);
 
@@ -114,7 +114,10 @@ internal sealed class MembershipTable(KeyStore store, IOptions<ClusterOptions> o
 
     private string TableOf(string clusterId) => $"{store.Root}members/{KeySegment.Of(clusterId)}/";
 
-    /// <summary>Returns null if a row is newer than the version, because the table changed between two pages of the listing.</summary>
+    /// <summary>
+    /// Builds the table from its listed keys. Returns null if a row is newer than the version key, which happens when the table changes
+    /// between two pages of the listing.
+    /// </summary>
     private MembershipTableData? TryRead(List<KeyEntry> listed, IReadOnlyList<ulong> lineage)
     {
         var keys = listed.ToDictionary(static entry => entry.Key, StringComparer.Ordinal);

@@ -13,7 +13,7 @@ using Wetware.Orleans;
 
 namespace Wetware.Orleans;
 
-/// <summary>Adds the providers whose sections of the configuration have the ProviderType "Wetware".</summary>
+/// <summary>Adds a Wetware provider for each section of the Orleans configuration whose ProviderType is "Wetware".</summary>
 internal static class ProviderBuilders
 {
     /// <summary>

@@ -3,7 +3,8 @@ using Wetware.Client;
 namespace Wetware.Orleans;
 
 /// <summary>
-/// One key for each reminder. The key starts with the grain's hash, so a silo lists little more than its part of the ring.
+/// Stores each reminder in one replicated key. The key's name starts with the grain's hash, so a silo can list by prefix, and gets little
+/// more than the reminders in its range of the hash ring.
 /// </summary>
 internal sealed class ReminderTable(KeyStore store) : IReminderTable
 {

@@ -3,7 +3,9 @@ using Wetware.Client;
 
 namespace Wetware.Orleans;
 
-/// <summary>Rows of the tables are JSON, so that <c>ww kv ls</c> shows them.</summary>
+/// <summary>
+/// Serializes the rows of the membership and reminder tables. They are JSON, so that they are readable in <c>ww kv ls</c>.
+/// </summary>
 internal static class RowJson
 {
     public static byte[] Write<T>(T row) => JsonSerializer.SerializeToUtf8Bytes(row);

@@ -6,12 +6,13 @@ namespace Wetware.Orleans;
 
 /// <summary>
 /// Makes a silo that has left the Orleans cluster wait for the silos that are still leaving. They need a Wetware quorum to record their
-/// departure, and this silo's embedded node stops after the silo. Each silo has a key while it leaves, because silos that stop together can
-/// take seconds to change the membership table.
+/// departure, and this silo's embedded node, which may be part of that quorum, stops right after the silo. Each silo marks itself as
+/// leaving with a replicated key. The membership table would show that too late, because silos that stop together can take seconds to
+/// change it.
 /// </summary>
 /// <remarks>
-/// Orleans retries each change of its status for <see cref="ClusterMembershipOptions.MaxJoinAttemptTime"/>, whatever the exception and
-/// the host's timeout. A stopping silo joins nothing, so this lowers that time.
+/// Orleans retries each change of a silo's status for <see cref="ClusterMembershipOptions.MaxJoinAttemptTime"/>, whatever the exception and
+/// the host's timeout. A stopping silo no longer needs that time for joining, so this class lowers it when the stop begins.
 /// </remarks>
 internal sealed partial class ShutdownBarrier(
     KeyStore store,
@@ -38,7 +39,8 @@ internal sealed partial class ShutdownBarrier(
     {
         OnStop(ServiceLifecycleStage.Last, EnterAsync);
 
-        // Check the quorum again one stage before the silo declares itself dead, because it may have been lost since the stop began.
+        // Check the quorum again one stage before the silo declares itself dead, because the quorum may have been lost since the stop
+        // began.
         OnStop(ServiceLifecycleStage.RuntimeInitialize + 2, _ => RequireQuorumAsync(token => store.GetAsync(Key, token)));
         OnStop(ServiceLifecycleStage.First, WaitAsync);
 

@@ -37,8 +37,8 @@ internal sealed record SiloRow(
         );
 
     /// <summary>
-    /// The row as a cluster with this lineage (its id, and the ids from which it was recovered) sees it. A row restored from a backup
-    /// counts as dead: it names a silo of the original cluster, which may still run.
+    /// Returns the row, with the status Dead if its incarnation is not in the Wetware cluster's lineage (the current incarnation, and those
+    /// from which it was recovered). Such a row was restored from a backup: it names a silo of the original cluster, which may still run.
     /// </summary>
     public SiloRow SeenFrom(IReadOnlyList<ulong> lineage) =>
         Incarnation == 0 || lineage.Count == 0 || lineage.Contains(Incarnation) ? this : this with { Status = SiloStatus.Dead };

@@ -46,7 +46,10 @@ public static class WetwareOrleansExtensions
         return silo.AddWetwareGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
     }
 
-    /// <summary>Adds the grain storage under a provider name, such as "PubSubStore". All names share the same keys and options.</summary>
+    /// <summary>
+    /// Adds the grain storage under a provider name, such as "PubSubStore". All provider names share the same options and the same stored
+    /// data: the name is not part of a state's key.
+    /// </summary>
     public static ISiloBuilder AddWetwareGrainStorage(this ISiloBuilder silo, string name)
     {
         ArgumentNullException.ThrowIfNull(silo);

@@ -5,7 +5,7 @@ namespace Wetware.Wolverine;
 
 /// <summary>
 /// The Wolverine envelope of a leased message. The first call by Wolverine that completes, defers or moves the envelope decides how the
-/// lease ends. The consumer's handler waits for that call. Safe for concurrent use.
+/// lease ends. The handler that the listener gave to the Wetware consumer waits for that call. Safe for concurrent use.
 /// </summary>
 internal sealed class Delivery : Envelope
 {
@@ -44,10 +44,13 @@ internal sealed class Delivery : Envelope
     /// </summary>
     internal Task Settled => _settled.Task;
 
-    /// <summary>Whether no handler has run since the delivery.</summary>
+    /// <summary>Whether no Wolverine handler has run for the message since it was leased.</summary>
     internal bool IsUntried => Attempts == _attemptsAtReceipt;
 
-    /// <summary>Whether the message was acked. Buffered and durable listeners ack before their handlers run.</summary>
+    /// <summary>
+    /// Whether Wolverine has completed the envelope, so that the message is acked or about to be. Buffered and durable listeners complete
+    /// it before their handlers run.
+    /// </summary>
     internal bool IsCompleted => _stage == Stage.Completed;
 
     public void Complete()

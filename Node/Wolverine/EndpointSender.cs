@@ -5,7 +5,8 @@ using Wolverine.Transports.Sending;
 namespace Wetware.Wolverine;
 
 /// <summary>
-/// Publishes each envelope at once. The client batches concurrent publishes by itself, so no envelope waits for a batching timer.
+/// Publishes each envelope immediately. The Wetware client batches concurrent publishes by itself, so no envelope waits for a batching
+/// timer.
 /// </summary>
 internal sealed class EndpointSender(WetwareEndpoint endpoint, bool isForDeadLetters) : ISender
 {
@@ -27,8 +28,8 @@ internal sealed class EndpointSender(WetwareEndpoint endpoint, bool isForDeadLet
     }
 
     /// <exception cref="SendRejectedException">
-    /// The client has given up, after its own retries. With any other exception, an inline send would report success to its caller, retry
-    /// from memory, and at last discard the message.
+    /// The Wetware client has given up, after its own retries. With any other exception type, Wolverine's inline send would report success
+    /// to its caller, retry from memory, and at last discard the message.
     /// </exception>
     public async ValueTask SendAsync(Envelope envelope)
     {

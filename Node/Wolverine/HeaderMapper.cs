@@ -25,8 +25,8 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
     }
 
     /// <remarks>
-    /// The cluster cannot delay a message of a message group. So a scheduled message waits outside its group, and joins the group when it
-    /// is due.
+    /// The cluster cannot delay a message that belongs to a message group (messages that are delivered in order). So a scheduled message is
+    /// published without its group. When it is due, the listener publishes it again with the group.
     /// </remarks>
     public OutgoingMessage Write(Envelope envelope)
     {

@@ -13,8 +13,8 @@ internal readonly record struct OutgoingMessage(ReadOnlyMemory<byte> Payload, Pu
     public bool IsRepeat { get; init; }
 
     /// <summary>
-    /// The partition for the message, and its options there. A queue with deduplication requires a deduplication key, and any other queue
-    /// rejects such a key.
+    /// Chooses the partition for the message, and returns it with the options for publishing there. A queue with deduplication requires a
+    /// deduplication key, and any other queue rejects such a key.
     /// </summary>
     public (MessageQueue Partition, PublishOptions Options) For(PartitionedQueue queue)
     {

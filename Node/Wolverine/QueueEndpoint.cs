@@ -28,7 +28,7 @@ internal class QueueEndpoint : WetwareEndpoint
     /// <summary>The dead-letter queue; null leaves dead letters to Wolverine's message store.</summary>
     internal QueueEndpoint? DeadLetters { get; set; }
 
-    /// <summary>The topics that it subscribes to.</summary>
+    /// <summary>The topics to which this queue subscribes.</summary>
     internal HashSet<TopicEndpoint> Topics { get; } = [];
 
     internal HandlerOptions Handling { get; set; } = new() { Prefetch = TransportLimits.PrefetchDefault };
@@ -50,7 +50,7 @@ internal class QueueEndpoint : WetwareEndpoint
         return deadLetterSender is not null;
     }
 
-    /// <summary>Creates the queue and its subscriptions for a listener.</summary>
+    /// <summary>Opens the queue for a listener, or creates it if it is missing, and subscribes it to its topics.</summary>
     public virtual async Task<PartitionedQueue> PrepareAsync(CancellationToken stop)
     {
         var queue = _opened = await FindAsync(stop).ConfigureAwait(false) ?? await CreateAsync(default, stop).ConfigureAwait(false);

@@ -8,7 +8,7 @@ using Wolverine.Transports;
 
 namespace Wetware.Wolverine;
 
-/// <summary>Runs a consumer of the client, hands its messages to Wolverine, and ends their leases as Wolverine decides.</summary>
+/// <summary>Runs a Wetware consumer on a queue, hands its messages to Wolverine, and ends their leases as Wolverine decides.</summary>
 internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, TimeSpan drainTimeout)
     : IListener,
         ISupportDeadLetterQueue,
@@ -28,7 +28,8 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
     public bool NativeDeadLetterQueueEnabled => endpoint.DeadLetters is not null;
 
     /// <summary>
-    /// False in durable mode: Wolverine's inbox would refuse a second message with the same id, so the inbox schedules its own retries.
+    /// False in durable mode, where Wolverine's inbox schedules the retries. A native retry would deliver a second message with the same
+    /// id, which the inbox would refuse.
     /// </summary>
     public bool NativeSchedulingEnabled => endpoint.Mode != EndpointMode.Durable;
 
@@ -78,7 +79,7 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
     /// <remarks>It does not wait for the handlers, because one of them can be the caller.</remarks>
     public ValueTask StopAsync() => new(_stopping.CancelAsync());
 
-    /// <summary>Waits for the last acks, so that the session can close.</summary>
+    /// <summary>Stops the consumer and waits for its last acks, so that the Wetware session can be closed afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
@@ -196,10 +197,11 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
         await delivery.Settled.ConfigureAwait(false);
     }
 
-    /// <summary>Delivers the message again, at once or at a time.</summary>
+    /// <summary>Delivers the message again, at the given time, or immediately if that is null.</summary>
     /// <remarks>
     /// Publishing a copy preserves Wolverine's count of attempts, and a nack does not. But only a nack keeps a message at the head of its
-    /// message group. A message from outside Wolverine may have a group that its headers do not show.
+    /// message group. So a message with a group is nacked, and any other is replaced by a copy. A message from outside Wolverine is nacked
+    /// too, because it might have a group that its headers do not show.
     /// </remarks>
     private Task RedeliverAsync(Envelope envelope, DateTimeOffset? time)
     {

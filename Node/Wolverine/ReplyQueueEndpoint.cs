@@ -5,8 +5,8 @@ using Wolverine.Configuration;
 namespace Wetware.Wolverine;
 
 /// <summary>
-/// The queue in which this process gets its replies. The process renews a key with the queue's name, and deletes the reply queues that
-/// have no such key, because their processes have died.
+/// The queue in which this process gets its replies. To show that it is alive, the process keeps renewing an expiring key that is named
+/// after the queue. It also deletes the reply queues that have no such key, because their processes have died.
 /// </summary>
 internal sealed class ReplyQueueEndpoint : QueueEndpoint
 {

@@ -23,8 +23,9 @@ internal sealed class TopicEndpoint(WetwareTransport transport, string name)
         throw new WetwareOptionsException($"a topic has no listener: call ListenToWetwareQueue(QUEUE).SubscribeTo(\"{Name}\")");
 
     /// <remarks>
-    /// It writes even if the queue is listed. Suppose that a publisher has found the queue deleted, and this process has created it again.
-    /// The new revision then keeps that publisher from ending the subscription.
+    /// It writes the topic's key even if the queue is already listed there. Suppose that a publisher has found the queue deleted and is
+    /// about to remove it from the list, and this process has just created it again. The key's new revision makes the publisher's
+    /// conditional write fail, so the subscription stays.
     /// </remarks>
     public async Task SubscribeAsync(string queue, CancellationToken stop)
     {

@@ -27,9 +27,13 @@ internal static class TransportLimits
     /// <summary>How long a reply queue outlives a process that has died, and how long it keeps a reply.</summary>
     public static readonly TimeSpan ReplyQueueLifetime = TimeSpan.FromMinutes(5);
 
-    /// <summary>How often a process renews its reply queue. Four renewals can fail before it expires.</summary>
+    /// <summary>
+    /// How often a process renews the key that marks its reply queue as in use. The key survives three failed renewals in a row.
+    /// </summary>
     public static readonly TimeSpan ReplyQueueRenewal = ReplyQueueLifetime / 5;
 
-    /// <summary>How long a stop tries to delete the reply queue. Otherwise it expires.</summary>
+    /// <summary>
+    /// How long a stopping process tries to delete its reply queue. If it fails, another process deletes the queue later.
+    /// </summary>
     public static readonly TimeSpan ReplyQueueDeletionMax = TimeSpan.FromSeconds(3);
 }

@@ -27,7 +27,7 @@ internal abstract class WetwareEndpoint : Endpoint
 
     internal HeaderMapper Mapper { get; }
 
-    /// <summary>Returns when a majority has the message on disk.</summary>
+    /// <summary>Completes when a majority of the replicas has the message on disk.</summary>
     public abstract ValueTask PublishAsync(OutgoingMessage message);
 
     /// <summary>Looks up the queues that a publish to this endpoint goes to.</summary>

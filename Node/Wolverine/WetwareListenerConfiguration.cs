@@ -41,7 +41,9 @@ public sealed class WetwareListenerConfiguration : ListenerConfiguration<Wetware
         return this;
     }
 
-    /// <summary>The number of messages that are leased and wait for a handler in this process: 0 to 1,024, by default 100.</summary>
+    /// <summary>
+    /// The maximum number of messages that are leased in advance and wait for a handler in this process: 0 to 1,024, by default 100.
+    /// </summary>
     public WetwareListenerConfiguration PreFetchCount(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);

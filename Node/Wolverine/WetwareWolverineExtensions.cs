@@ -10,7 +10,8 @@ namespace Wetware.Wolverine;
 public static class WetwareWolverineExtensions
 {
     /// <summary>
-    /// Adds the transport, with the addresses <c>wetware://queue/NAME</c> and <c>wetware://topic/NAME</c>. The other methods add it too.
+    /// Adds the transport, with the addresses <c>wetware://queue/NAME</c> and <c>wetware://topic/NAME</c>. The call is optional if you use
+    /// another method of this class, because each adds the transport.
     /// </summary>
     public static WolverineOptions UseWetware(this WolverineOptions options)
     {
@@ -25,7 +26,10 @@ public static class WetwareWolverineExtensions
     public static WetwareListenerConfiguration ListenToWetwareQueue(this WolverineOptions options, string queueName) =>
         new(TransportOf(options).Queue(queueName));
 
-    /// <summary>Sends to a queue, which is created if it is missing. By default, a send returns when a majority has synced it.</summary>
+    /// <summary>
+    /// Sends to a queue, which is created if it is missing. By default, a send returns when a majority of the replicas has the message on
+    /// disk.
+    /// </summary>
     public static ISubscriberConfiguration ToWetwareQueue(this IPublishToExpression publishing, string queueName) =>
         publishing.To(TransportOf(publishing).Queue(queueName).Uri);
 

@@ -10,7 +10,7 @@ namespace Wetware.Wasm;
 /// several processes.
 /// </summary>
 /// <param name="folder">The folder. It is created at the first use.</param>
-/// <param name="bytesMax">Bytes of all files. Above this size, the least recently used files are removed.</param>
+/// <param name="bytesMax">The maximum total size of the files in bytes. Above this size, the least recently used files are removed.</param>
 /// <param name="warn">Receives the reason why a file or the folder was not used. The caller then compiles as without a cache.</param>
 public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn = null)
 {
@@ -53,7 +53,7 @@ public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn
         }
     }
 
-    /// <summary>Stores code. The file is not flushed to disk, because a torn file fails its hash check.</summary>
+    /// <summary>Stores compiled code under a key. The file is not flushed to disk, because a torn file fails its hash check.</summary>
     internal void Write(string key, ReadOnlySpan<byte> code)
     {
         Core.Invariant.Check(key.Length == 2 * SealBytes && !code.IsEmpty);

@@ -16,7 +16,9 @@ public sealed record CompileOptions
     /// </summary>
     public bool Fuel { get; init; }
 
-    /// <summary>Whether modules may use the features of WebAssembly 3.0 that the engine has. Tail calls are always allowed.</summary>
+    /// <summary>
+    /// Whether modules may use those features of WebAssembly 3.0 that the engine supports. Tail calls are always allowed.
+    /// </summary>
     public bool Version3 { get; init; } = true;
 
     /// <summary>
@@ -38,7 +40,7 @@ public sealed record CompileOptions
     /// </summary>
     public CodeCache? Cache { get; init; }
 
-    /// <summary>Ends a compilation with an <see cref="OperationCanceledException"/>.</summary>
+    /// <summary>When cancelled, ends the compilation with an <see cref="OperationCanceledException"/>.</summary>
     public CancellationToken Cancellation { get; init; }
 
     internal bool UsesImages => ExpectedInstances <= MappingBudget.Process.GuestsWithImages;

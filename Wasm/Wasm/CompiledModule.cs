@@ -63,7 +63,7 @@ public sealed class CompiledModule : IModule
         var definition = Read(ref bytes, limits, deadline);
         var code = ModuleCompiler.Compile(definition, options, deadline);
 
-        // Machine code is about four times the size of WebAssembly code, and the emitter's metadata has about the same size.
+        // Machine code is about four times the size of WebAssembly code, and the emitter's metadata is about as large as the machine code.
         var size = Math.Max(bytes.Length * 9L, code.IlBytes * 3);
         return new CompiledModule(definition, code, options) { SizeBytes = size + (definition.Functions.Count * 1024L) };
     }
@@ -81,7 +81,9 @@ public sealed class CompiledModule : IModule
     }
 
     /// <summary>Makes the JIT compile the functions now, instead of at their first calls. Instances can run meanwhile.</summary>
-    /// <exception cref="ModuleException">It exceeds <see cref="ModuleLimits.CompileTimeMax"/>. The module still works.</exception>
+    /// <exception cref="ModuleException">
+    /// The compilation takes longer than <see cref="ModuleLimits.CompileTimeMax"/>. The module still works.
+    /// </exception>
     public void Prepare()
     {
         var deadline = new Deadline(Options.Limits.CompileTimeMax);

@@ -5,7 +5,9 @@ namespace Wetware.Wasm;
 /// <summary>A function with its instance: the value of a funcref. Emitted code calls functions through it.</summary>
 public sealed class FuncRef
 {
-    /// <summary>The code. Invariant: it takes <see cref="Context"/>, then the parameters of <see cref="Type"/>.</summary>
+    /// <summary>
+    /// The address of the function's compiled method. Invariant: it takes <see cref="Context"/>, then the parameters of <see cref="Type"/>.
+    /// </summary>
     internal readonly nint Code;
 
     /// <summary>The first argument of the code; keeps the code's assembly alive.</summary>

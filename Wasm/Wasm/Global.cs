@@ -12,7 +12,7 @@ public sealed unsafe class Global
 {
     internal const int SlotBytes = 16;
 
-    /// <summary>The slot's memory, which is pinned.</summary>
+    /// <summary>The pinned array that contains the slot.</summary>
     private readonly byte[] _home;
 
     /// <summary>The address of a global with a numeric type. Invariant: points into <see cref="_home"/>.</summary>

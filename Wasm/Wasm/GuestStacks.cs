@@ -4,9 +4,9 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm;
 
 /// <summary>
-/// A stack budget that all guests (running WebAssembly programs) of the managed engine, which compiles to IL, share. Every garbage
-/// collection pauses the process while it walks all their frames. When the budget is exceeded, the guest with the deepest stack is stopped,
-/// so that it cannot starve the others. Safe for concurrent use.
+/// A stack budget that is shared by guests (running WebAssembly programs) of the managed engine, which compiles to IL. Their stacks need a
+/// limit, because every garbage collection pauses the process while it walks all their frames. When the budget is exceeded, the guest with
+/// the deepest stack is stopped, so that it cannot starve the others. Safe for concurrent use.
 /// </summary>
 public sealed class GuestStacks
 {

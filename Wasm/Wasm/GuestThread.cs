@@ -5,12 +5,14 @@ using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm;
 
-/// <summary>Creates threads with enough stack for a guest's nested calls and for the host code below them.</summary>
+/// <summary>
+/// Creates threads with enough stack for a guest's nested calls and for the host code that runs when the guest is at its deepest.
+/// </summary>
 public static unsafe class GuestThread
 {
     /// <summary>
-    /// Bytes of stack below a guest's limit. They are used by the JIT, by exceptions, by host functions, and by a guest frame that starts
-    /// just above the limit.
+    /// The head-room: spare bytes of stack below a guest's stack limit. They are used by the JIT, by exceptions, by host functions, and by
+    /// a guest frame that starts just above the limit.
     /// </summary>
     public const int HeadroomBytes = 512 << 10;
 
@@ -33,9 +35,9 @@ public static unsafe class GuestThread
     }
 
     /// <summary>
-    /// Enlarges the futex table of the process, so that waking a thread stays fast beside thousands of waiting guests. From Linux 6.17 on,
-    /// that table has four slots for each processor, and every wake-up searches the waiters of one slot. On other systems, this does
-    /// nothing. The change affects the whole process, so the library never makes it by itself. The call can block for some tens of
+    /// Enlarges the futex table of the process, so that waking a thread stays fast while thousands of guest threads are waiting. From Linux
+    /// 6.17 on, that table has four slots for each processor, and every wake-up searches the waiters of one slot. On other systems, this
+    /// does nothing. The change affects the whole process, so the library never makes it by itself. The call can block for some tens of
     /// milliseconds.
     /// </summary>
     public static void GrowFutexTable() => HostThread.GrowFutexTable();
@@ -47,7 +49,10 @@ public static unsafe class GuestThread
         return _floor == 0 ? StoreOptions.ForeignStackBytesMax : (long)&here - (long)_floor - (HeadroomBytes / 2);
     }
 
-    /// <summary>Releases the stack pages below the current frame that earlier, deeper calls have touched.</summary>
+    /// <summary>
+    /// Returns the 64 KiB of stack below the current frame to the operating system, because earlier, deeper calls may have touched those
+    /// pages.
+    /// </summary>
     internal static void TrimStack()
     {
         // The stack that the system call itself may use below the current frame.

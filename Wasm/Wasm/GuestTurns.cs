@@ -72,7 +72,7 @@ public sealed class GuestTurns(int count)
     }
 
     /// <summary>
-    /// Called where a guest allocates. Makes the guest sleep if the garbage of these guests keeps causing long GC pauses.
+    /// Called where a guest allocates. Makes the guest sleep if the garbage of this scheduler's guests keeps causing long GC pauses.
     /// </summary>
     internal void Pace(IPreemptible store)
     {
@@ -119,7 +119,7 @@ public sealed class GuestTurns(int count)
 
     /// <summary>
     /// Preempts the guests whose time slices are over. The next guest starts at once, so a guest that is blocked in a host function delays
-    /// no other. The preempted guest waits when it reaches its next check.
+    /// no other. The preempted guest runs on until its code next checks for preemption, and waits there.
     /// </summary>
     private bool Tick()
     {

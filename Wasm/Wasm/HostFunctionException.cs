@@ -1,8 +1,8 @@
 namespace Wetware.Wasm;
 
 /// <summary>
-/// A host function threw an <see cref="OverflowException"/>. It is wrapped, because it would otherwise look like a fault of the guest.
-/// Other exceptions of host functions are not wrapped.
+/// A host function threw an <see cref="OverflowException"/>. It is wrapped, because compiled guest code uses that exception type for an
+/// out-of-bounds memory access, so it would look like a trap. Other exceptions of host functions are not wrapped.
 /// </summary>
 public sealed class HostFunctionException : Exception
 {

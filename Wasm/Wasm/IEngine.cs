@@ -9,7 +9,7 @@ public interface IEngine
     string Name { get; }
 
     /// <summary>Loads the libraries that the engine needs. An engine loads nothing before its first use.</summary>
-    /// <returns>Why it cannot run on this host; null if it can.</returns>
+    /// <returns>Null on success; otherwise the reason why the engine cannot run on this computer.</returns>
     string? Load();
 
     /// <summary>Validates and compiles a module.</summary>

@@ -6,10 +6,12 @@ public interface IInstance
     /// <summary>The store that contains it.</summary>
     Store Store { get; }
 
-    /// <summary>Bytes of the memory that the instance exports; 0 without a memory.</summary>
+    /// <summary>The current size in bytes of the memory that the instance exports; 0 without a memory.</summary>
     long MemoryBytes { get; }
 
-    /// <summary>Finds bytes of that memory. They are valid until the guest runs again or the store is disposed.</summary>
+    /// <summary>
+    /// Gets a span over a range of the instance's exported memory. The span is valid until the guest runs again or the store is disposed.
+    /// </summary>
     /// <returns>False if the range is not completely inside the memory.</returns>
     bool TrySpan(uint address, uint count, out Span<byte> span);
 

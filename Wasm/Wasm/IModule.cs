@@ -13,11 +13,13 @@ public interface IModule
     FunctionType? TypeOf(string export);
 
     /// <summary>Creates an instance, which lives as long as its store, and runs the module's start function.</summary>
-    /// <param name="store">Limits and stops the instance.</param>
+    /// <param name="store">The store that owns the instance, applies its limits and can stop it.</param>
     /// <param name="imports">
     /// Every engine supports host functions with numeric parameters and results. The managed (IL) engine supports all kinds of imports.
     /// </param>
     /// <exception cref="LinkException">An import is missing or of another type, or a limit is reached.</exception>
-    /// <exception cref="TrapException">A segment does not fit, or the start function trapped.</exception>
+    /// <exception cref="TrapException">
+    /// A data or element segment does not fit into its memory or table, or the start function trapped.
+    /// </exception>
     IInstance Instantiate(Store store, Imports imports);
 }

@@ -45,7 +45,8 @@ public sealed class Instance : IInstance
     /// <summary>Creates an instance and runs the module's start function, if it has one.</summary>
     /// <exception cref="LinkException">An import is missing or of another type, or a limit of the store is reached.</exception>
     /// <exception cref="TrapException">
-    /// A segment does not fit, or the start function trapped. Writes to imported memories and tables are not undone.
+    /// A data or element segment does not fit into its memory or table, or the start function trapped. Writes to imported memories and
+    /// tables are not undone.
     /// </exception>
     public static Instance Create(Store store, CompiledModule module, Imports imports)
     {

@@ -32,7 +32,7 @@ public sealed unsafe class Memory : IDisposable
     public Memory(SizeRange size)
         : this(size, StoreOptions.Default.MemoryPagesMax) { }
 
-    /// <summary>The declared size.</summary>
+    /// <summary>The declared minimum and maximum size in pages.</summary>
     public SizeRange Size { get; }
 
     /// <summary>The current size in pages.</summary>

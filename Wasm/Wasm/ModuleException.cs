@@ -23,7 +23,7 @@ public sealed class ModuleException : Exception
     /// <summary>The offset in the module at which the error was detected; 0 if the engine does not say.</summary>
     public long Offset { get; }
 
-    /// <summary>The error, for people.</summary>
+    /// <summary>A readable description of the error, without the <c>Offset</c>.</summary>
     public string Reason { get; }
 
     /// <summary>Creates the exception for a module that exceeds the named limit.</summary>

@@ -21,8 +21,8 @@ public sealed record ModuleLimits
     internal const int TagParametersMax = 16;
 
     /// <summary>
-    /// The maximum number of locals in all functions together. Four bytes of a module can declare 50,000, and large programs have less than
-    /// a million.
+    /// The maximum number of locals in all functions together. It is needed because four bytes of a module can declare 50,000 locals. Large
+    /// real programs have less than a million.
     /// </summary>
     internal const int ModuleLocalsMax = 16_000_000;
 
@@ -32,12 +32,12 @@ public sealed record ModuleLimits
     /// </summary>
     internal const int LegacyBlocksMax = 200_000;
 
-    /// <summary>The maximum number of bytes that the translation of legacy exceptions may add. A try takes about 40.</summary>
+    /// <summary>The maximum number of bytes that the translation of legacy exceptions may add. Each try adds about 40 bytes.</summary>
     internal const int LegacyGrowthBytesMax = 32 << 20;
 
     /// <summary>
     /// The maximum size in bytes of the types that the translation of legacy exceptions adds. A two-byte catch can need thousands of bytes;
-    /// clang's code needs about 20 in all.
+    /// a module from clang needs about 20 bytes in all.
     /// </summary>
     internal const int LegacyTypeBytesMax = 256 << 10;
 

@@ -16,7 +16,8 @@ public sealed unsafe class Store : IDisposable, IPreemptible
 {
     private const int ResultSlots = 16;
 
-    // A call whose stack position differs from the last one's by more than this many bytes gets a newly computed stack limit.
+    // The guest's stack limit is computed from the stack position at which the host calls in. It is reused for later calls on that thread
+    // that start at most this many bytes deeper.
     private const int DriftBytes = 2 << 10;
 
     private readonly Lock _lock = new();
@@ -66,11 +67,14 @@ public sealed unsafe class Store : IDisposable, IPreemptible
     /// <summary>The number of instances in the store.</summary>
     public int Instances { get; private set; }
 
-    /// <summary>The id of the child process in which a component of the store runs now; 0 for none. Any thread can read it.</summary>
+    /// <summary>
+    /// The id of the child process that is currently running a WebAssembly component of this store; 0 for none. Any thread can read it.
+    /// </summary>
     public int ChildProcessId { get; internal set; }
 
     /// <summary>
-    /// Called on preemption. An engine other than the managed (IL) one sets it, to make its guests call <see cref="Yield"/>.
+    /// Called when the store loses its time slice. An engine other than the managed (IL) one sets it, to make its guests call
+    /// <see cref="Yield"/>.
     /// </summary>
     internal Action? Preempting { get; set; }
 
@@ -157,7 +161,9 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         Instances++;
     }
 
-    /// <summary>Called on this thread before guest code runs.</summary>
+    /// <summary>
+    /// Called before guest code runs, on the thread that will run it. The outermost call sets the stack limit and waits for a time slice.
+    /// </summary>
     internal void Enter()
     {
         byte here;
@@ -204,7 +210,9 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         return StopReason is null;
     }
 
-    /// <summary>Lets the running guest use its stack down to an address. Returns false if that is beyond its own limit.</summary>
+    /// <summary>
+    /// Lets the running guest use its stack down to an address. Returns false if that exceeds the stack size that the store may use.
+    /// </summary>
     internal bool TryGrowStack(nuint address)
     {
         if (address >= _floor)
@@ -215,7 +223,10 @@ public sealed unsafe class Store : IDisposable, IPreemptible
         return address >= _floor;
     }
 
-    /// <summary>Returns the unused part of the guest's share of the stack budget. Call it before a host function that may wait.</summary>
+    /// <summary>
+    /// Gives the unused part of the guest's share back to the stack budget that it has in common with other stores. Call it before a host
+    /// function that may wait.
+    /// </summary>
     internal void ShrinkStack()
     {
         byte here;

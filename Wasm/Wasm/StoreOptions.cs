@@ -27,7 +27,10 @@ public sealed record StoreOptions
     /// </summary>
     public int StackBytes { get; init; } = 1 << 20;
 
-    /// <summary>Bytes of guest stack on a thread that <see cref="GuestThread"/> did not create. The size of its stack is unknown.</summary>
+    /// <summary>
+    /// Bytes of guest stack on a thread that <see cref="GuestThread"/> did not create. It is small, because the size of such a thread's
+    /// stack is unknown.
+    /// </summary>
     public const int ForeignStackBytesMax = 256 << 10;
 
     /// <summary>

@@ -6,8 +6,8 @@ namespace Wetware.Wasm;
 public sealed class Table
 {
     /// <summary>
-    /// The elements. Emitted code reads this field for each access, because growing replaces the array. Invariant: each element is null, or
-    /// a FuncRef if Element requires it.
+    /// The elements. Emitted code reads this field for each access, because growing replaces the array. Invariant: in a table of functions,
+    /// each element is a FuncRef or null.
     /// </summary>
     internal object?[] Elements;
 

@@ -2,7 +2,10 @@ using Wetware.Wasm.Runtime;
 
 namespace Wetware.Wasm;
 
-/// <summary>A guest trapped. Its store can still be inspected, and other functions can be called, unless it was interrupted.</summary>
+/// <summary>
+/// A guest trapped. Its store can still be inspected, and other functions can be called, unless the store was stopped, as by an interrupt
+/// or its time limit.
+/// </summary>
 public sealed class TrapException : Exception
 {
     /// <summary>The largest number of frames in a trace.</summary>
@@ -29,8 +32,8 @@ public sealed class TrapException : Exception
     public string FunctionName { get; }
 
     /// <summary>
-    /// The offset of the instruction in the module. For a stopped guest, the offset of its function's code. 0 if no instruction is the
-    /// cause.
+    /// The offset of the instruction in the module. For a stopped guest, and in the managed engine for an out-of-bounds load or store in
+    /// the first memory, the offset of the function's code. 0 if no instruction is the cause.
     /// </summary>
     public int Offset { get; }
 

@@ -18,7 +18,7 @@ public enum TrapKind
     /// <summary>The element of an indirect call is null.</summary>
     UninitializedElement,
 
-    /// <summary>The function of an indirect call has another type.</summary>
+    /// <summary>The target of an indirect call does not have the type that the call expects.</summary>
     IndirectCallTypeMismatch,
 
     /// <summary>An integer division by zero.</summary>

@@ -41,7 +41,9 @@ public readonly struct Value
 
     internal static Value FromReference(object? value, ValType type) => new(type, default, value);
 
-    /// <summary>Creates an f32 from its bits. A conversion to float could change a signalling NaN.</summary>
+    /// <summary>
+    /// Creates an f32 from its bits. Use it to preserve a signalling NaN, which could change if it were passed as a float.
+    /// </summary>
     public static Value FromF32Bits(uint bits) => new(ValType.F32, Vector128.CreateScalar((ulong)bits), null);
 
     /// <summary>Creates an f64 from its bits.</summary>

@@ -40,7 +40,7 @@ internal static class ChildProgram
         return $"ended with code {child.ExitCode} {child.StandardError.ReadToEnd().Trim().Split('\n')[0]}".TrimEnd();
     }
 
-    /// <summary>All standard streams of the child are pipes.</summary>
+    /// <summary>Starts a child process. All its standard streams are pipes.</summary>
     /// <exception cref="ModuleException">The system refuses the process.</exception>
     public static Process Start(params string[] arguments)
     {

@@ -18,7 +18,7 @@ internal sealed class Compiler(Compiler.Loader compile, Compiler.Loader deserial
     public static Compiler Components { get; } =
         new(ComponentApi.Compile, ComponentApi.Deserialize, ComponentApi.Serialize, ComponentApi.Delete);
 
-    /// <summary>The caller owns the result.</summary>
+    /// <summary>Returns the native compiled module or component, from the cache if possible. The caller must delete it.</summary>
     public nint Compile(ReadOnlySpan<byte> bytes, EngineSettings settings, CompileOptions options, bool isInProcess)
     {
         var (cache, platform) = (options.Cache, RuntimeInformation.RuntimeIdentifier);

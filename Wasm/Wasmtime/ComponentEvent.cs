@@ -1,8 +1,8 @@
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// The kinds of frames that the child process, which runs a WebAssembly component, sends to its parent. A frame has its kind, a length of
-/// 16 bits, and bytes.
+/// The kinds of frames that the child process, which runs a WebAssembly component, sends to its parent. A frame consists of one byte for
+/// its kind, a 16-bit length, and that many bytes of content.
 /// </summary>
 internal enum ComponentEvent
 {

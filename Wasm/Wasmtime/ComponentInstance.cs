@@ -79,7 +79,9 @@ internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstan
         }
     }
 
-    /// <summary>Passes the output on, and returns the exit code.</summary>
+    /// <summary>
+    /// Copies the component's output and errors from the child process to their streams until it ends, and returns its exit code.
+    /// </summary>
     private uint Follow(Process child)
     {
         var (frames, buffer) = (new BinaryReader(child.StandardOutput.BaseStream), new byte[ushort.MaxValue]);

@@ -43,7 +43,8 @@ internal static unsafe class ComponentMain
         {
             if (Environment.WorkingSet > bytesMax)
             {
-                // The guest is still running, so exit promptly instead of waiting for room in a full pipe.
+                // The guest is still running and may allocate more. So wait only briefly for the report to be sent, because the pipe to the
+                // parent may be full, and then exit.
                 var reason = Encoding.UTF8.GetBytes($"more than {allowed >> 20} MiB of memory");
                 _ = Task.Run(() => Send(ComponentEvent.Trapped, reason)).Wait(CheckMilliseconds);
                 Console.Error.WriteLine("out of memory");

@@ -4,7 +4,7 @@ using Wetware.Wasmtime.Interop;
 
 namespace Wetware.Wasmtime;
 
-/// <summary>Converts the errors and traps of the native Wasmtime library to exceptions, and deletes them.</summary>
+/// <summary>Converts the errors and traps of the native Wasmtime library to exceptions, and deletes the native objects.</summary>
 internal static unsafe class Faults
 {
     // The maximum length of an error message in characters. A message can quote names from a module, which can have any length.
@@ -76,8 +76,8 @@ internal static unsafe class Faults
     }
 
     /// <summary>
-    /// Returns the root cause from an error message, which lists its causes on numbered lines. For a failed import, the first line is more
-    /// informative.
+    /// Returns the root cause from an error message, which lists its causes on numbered lines. For a failed import, it returns the first
+    /// line instead, which is more informative.
     /// </summary>
     private static string Cause(Vector message)
     {

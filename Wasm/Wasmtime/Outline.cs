@@ -5,8 +5,8 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasmtime;
 
 /// <summary>
-/// How many memories and tables a module defines. Wasmtime limits each memory and table separately, so a store's limit is divided among
-/// them.
+/// How many memories and tables a module defines, and whether it needs a heap for garbage-collected objects. Wasmtime limits each memory
+/// and table separately, so a store's limit is divided among them.
 /// </summary>
 internal readonly record struct Outline(int Memories, int Tables, bool HasHeap)
 {
@@ -44,8 +44,8 @@ internal readonly record struct Outline(int Memories, int Tables, bool HasHeap)
                 _ => 0,
             };
 
-            // Exceptions, arrays and structs need a GC heap. This only searches the type section for their type bytes, so a function type
-            // with 94 or 95 values is a false positive.
+            // Exceptions, arrays and structs need a GC heap. This only searches the type section for the bytes that start an array or
+            // struct type, 94 and 95. So a count with one of these values, as in a function type with 94 parameters, is a false positive.
             var allocates = id == 1 && section.Take((uint)section.Remaining).ContainsAny(ArrayType, StructType);
             outline = new Outline(
                 id == 5 ? count : outline.Memories,

@@ -18,8 +18,8 @@ internal sealed unsafe class Signatures
     ];
     private static readonly ValType[] s_types = [ValType.I32, ValType.I64, ValType.F32, ValType.F64, ValType.V128];
 
-    // Native value types for comparison. Asking Wasmtime for the kind of a type aborts the process if the type is a vector or a typed
-    // reference.
+    // A native type is identified by comparing it with these. Asking Wasmtime for the kind of a type aborts the process if the type is a
+    // vector or a typed reference.
     private static readonly nint[] s_native =
     [
         ModuleApi.NewValueType(0),

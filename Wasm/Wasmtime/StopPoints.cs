@@ -5,8 +5,8 @@ namespace Wetware.Wasmtime;
 
 /// <summary>
 /// Finds where a function needs extra checks of whether the host has stopped the guest. Wasmtime checks at function entries and loops, but
-/// returning from a deep recursion passes neither. So this limits the length of each path from a call to the next check. It reads valid
-/// WebAssembly 3.0 code.
+/// returning from a deep recursion passes neither. So this limits the number of instructions on each path from the return of a call to the
+/// next check. It reads valid WebAssembly 3.0 code.
 /// </summary>
 internal ref struct StopPoints(ReadOnlySpan<byte> code, int offset)
 {

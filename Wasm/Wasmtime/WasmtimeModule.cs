@@ -9,8 +9,8 @@ namespace Wetware.Wasmtime;
 /// <summary>A module that Wasmtime has compiled. Its code is released some time after the last reference and instance are gone.</summary>
 internal sealed unsafe class WasmtimeModule : IModule
 {
-    // Added to each module's size. Even the smallest module takes memory mappings and a descriptor, so a cache's size limit must bound
-    // their number too.
+    // Added to each module's size. Even the smallest module takes memory mappings and a file descriptor, so a cache's size limit must also
+    // bound the number of modules.
     private const int OverheadBytes = 512 << 10;
 
     private readonly Lazy<Func<int, int>> _origins;

@@ -6,7 +6,7 @@ namespace Wetware.Wasm.Binary;
 
 /// <summary>
 /// Reads the primitives of the binary format from a span. Every method checks the remaining length first, and throws a <see
-/// cref="ModuleException"/> with the offset if it is too short. Offsets count from the start of the module.
+/// cref="ModuleException"/> with the offset if too few bytes remain. Offsets count from the start of the module.
 /// </summary>
 internal ref struct ByteReader
 {

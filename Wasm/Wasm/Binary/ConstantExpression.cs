@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Binary;
 
-/// <summary>The single instruction of a constant expression, and its offset.</summary>
+/// <summary>A constant expression, which is usually a single instruction, and its offset in the module.</summary>
 internal readonly record struct ConstantExpression(int Opcode, ulong Bits, ulong HighBits, uint Index, ValType Type, int Offset)
 {
     /// <summary>The instructions of an expression that has several or none; otherwise null. <c>Opcode</c> is -1 if this is set.</summary>

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Wasm.Binary;
 
 /// <summary>
-/// Reads the function names in the "name" section, for traces. Errors in it do not make a module malformed: the names before the error are
-/// kept.
+/// Reads the function names in the "name" section, for stack traces. Errors in that section do not make a module malformed: the names
+/// before the error are kept.
 /// </summary>
 internal static class CustomSection
 {

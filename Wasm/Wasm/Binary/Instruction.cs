@@ -9,10 +9,16 @@ internal struct Instruction
     /// <summary>The offset of its first byte in the module.</summary>
     public int Offset;
 
-    /// <summary>The first index. For a memory access, the exponent of the alignment; for a select, the number of types.</summary>
+    /// <summary>
+    /// The first index among the immediates, such as that of a local, function or label. For a memory access, log2 of the alignment; for a
+    /// select, the number of types.
+    /// </summary>
     public uint Index;
 
-    /// <summary>The second index: a lane, the source of a copy, or the comparison that the compiler fuses with a select.</summary>
+    /// <summary>
+    /// The second immediate: a lane, the table of an indirect call or table.init, or the source of a copy. For a select, the comparison
+    /// that the compiler fuses with it.
+    /// </summary>
     public uint Second;
 
     /// <summary>

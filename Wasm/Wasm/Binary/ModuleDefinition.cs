@@ -55,7 +55,8 @@ internal sealed class ModuleDefinition
     public HashSet<uint> DeclaredReferences { get; } = [];
 
     /// <summary>
-    /// Converts an offset in the module after its legacy exceptions were translated to the offset in the module as the user gave it.
+    /// Maps an offset in the decoded bytes to the offset in the module as the user gave it. The two differ if legacy exception instructions
+    /// were translated before the decoding.
     /// </summary>
     public Func<int, int> Origin { get; set; } = static offset => offset;
 

@@ -1,8 +1,8 @@
 namespace Wetware.Wasm.Binary;
 
 /// <summary>
-/// The opcodes that code refers to by name. Those with a prefix have it in the high byte. Tables describe the plain numeric ones, 0x45 to
-/// 0xc4: <see cref="Validation.NumericSignatures"/> and <see cref="Compile.NumericEmitter"/>.
+/// The opcodes that this library refers to by name. Those with a prefix have it in the high byte. Most numeric opcodes, 0x45 to 0xc4, have
+/// no name here, and are described by the tables in <see cref="Validation.NumericSignatures"/> and <see cref="Compile.NumericEmitter"/>.
 /// </summary>
 internal static class Op
 {

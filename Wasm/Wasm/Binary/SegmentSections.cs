@@ -3,7 +3,8 @@ namespace Wetware.Wasm.Binary;
 /// <summary>Reads the sections with content: elements, code and data.</summary>
 internal static class SegmentSections
 {
-    // The maximum number of instructions in a constant expression. Linkers write three, and each takes 50 bytes of memory when decoded.
+    // The maximum number of instructions in a constant expression. Linkers write up to three, and each instruction takes 50 bytes of memory
+    // when decoded.
     private const int StepsMax = 32;
 
     public static void Elements(ModuleDefinition module, ref ByteReader section, ModuleLimits limits)
@@ -109,7 +110,8 @@ internal static class SegmentSections
             throw section.Malformed("malformed elements segment kind");
         }
 
-        // Bit 0: not active. Bit 1: an explicit table, or declarative. Bit 2: expressions rather than function indices.
+        // Bit 0: not active. Bit 1: an active segment has an explicit table index, and any other is declarative. Bit 2: expressions rather
+        // than function indices.
         var mode =
             (flags & 1) == 0 ? SegmentMode.Active
             : (flags & 2) == 0 ? SegmentMode.Passive

@@ -11,15 +11,15 @@ internal sealed class Block(int opcode, FunctionType type, int height, Label tar
     public FunctionType Type { get; } = type;
 
     /// <summary>
-    /// The number of operands below the block, without its parameters. A branch to the block stores its operands in the IL locals (slots)
-    /// for the depths from here on.
+    /// The height of the operand stack at the start of the block, without the block's parameters. A branch to the block stores its operands
+    /// in the IL locals (slots) for the depths from here on.
     /// </summary>
     public int Height { get; } = height;
 
     /// <summary>The target of branches to the block.</summary>
     public Label Target { get; } = target;
 
-    /// <summary>The target of an if whose condition is zero.</summary>
+    /// <summary>Where an if jumps to when its condition is zero.</summary>
     public Label Else { get; init; }
 
     /// <summary>Whether a branch to <see cref="Target"/> exists.</summary>

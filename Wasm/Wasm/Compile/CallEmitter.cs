@@ -24,7 +24,7 @@ internal sealed class CallEmitter(
 
     private ILGenerator Il => frame.Il;
 
-    /// <param name="instruction">The call.</param>
+    /// <param name="instruction">The call or call_indirect instruction.</param>
     /// <param name="handler">Where the function continues if the callee throws; null if the exception leaves the function.</param>
     public void Call(in Instruction instruction, Label? handler)
     {

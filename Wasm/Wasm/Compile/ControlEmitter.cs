@@ -25,7 +25,7 @@ internal sealed class ControlEmitter(
     /// <summary>Whether the next instruction is reachable.</summary>
     public bool IsReachable { get; private set; } = true;
 
-    /// <summary>Whether the last end of the function was reached.</summary>
+    /// <summary>Whether the final <c>end</c> instruction of the function has been compiled.</summary>
     public bool IsFinished => _blocks.Count == 0;
 
     private ILGenerator Il => frame.Il;
@@ -82,7 +82,7 @@ internal sealed class ControlEmitter(
         }
     }
 
-    /// <summary>Handles an unreachable instruction.</summary>
+    /// <summary>Handles an instruction in unreachable code. Only the block structure matters there.</summary>
     public void Skip(in Instruction instruction)
     {
         switch (instruction.Opcode)
@@ -223,7 +223,9 @@ internal sealed class ControlEmitter(
         Core.Invariant.Check(stack.Count == block.Height + block.Type.Results.Length);
     }
 
-    /// <summary>Ends a block. Its results are moved to the slots that branches use, and the IL stack is empty.</summary>
+    /// <summary>
+    /// Emits the fall-through at the end of a block: moves its results to the slots that branches to it also use, and empties the IL stack.
+    /// </summary>
     private void Leave(Block block)
     {
         stack.Slots.MoveTop(block.Type.Results.Length, block.Height);
@@ -276,7 +278,8 @@ internal sealed class ControlEmitter(
 
     private void BranchWithCopies(Block block)
     {
-        // Check the size here too, because a single instruction can emit thousands of these branches.
+        // Check the size of the IL here, and not only after each instruction, because a single instruction can emit thousands of these
+        // branches.
         frame.CheckSize();
         if (IsReturn(block))
         {

@@ -23,7 +23,7 @@ internal sealed class ExceptionEmitter(
     private ILGenerator Il => frame.Il;
 
     /// <summary>Emits the handler of a try_table before its body. The IL stack must be empty.</summary>
-    /// <param name="catches">Its clauses.</param>
+    /// <param name="catches">The catch clauses of the try_table.</param>
     /// <param name="branch">Emits a branch to a label with copies of the top operands.</param>
     public void Open(CatchClause[] catches, Action<uint> branch)
     {

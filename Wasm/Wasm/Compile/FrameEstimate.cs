@@ -6,13 +6,14 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Estimates an upper bound of a function's stack frame before the JIT compiles it. A function checks the stack in its own frame, so its
-/// frame must fit in the head-room, the spare stack below the guest's limit. For larger frames, a separate method checks the stack first.
+/// Estimates an upper bound of a function's stack frame before the JIT compiles it. A function checks for stack overflow only after its
+/// frame has been allocated, so the frame must fit in the head-room, the spare stack below the guest's stack limit. For larger frames, a
+/// separate method checks the stack first.
 /// </summary>
 internal static class FrameEstimate
 {
     /// <summary>
-    /// The largest frame in bytes without a separate check. <see cref="GuestThread.HeadroomBytes"/> has room for many of them.
+    /// The largest frame in bytes without a separate check. <see cref="GuestThread.HeadroomBytes"/> has room for many frames of this size.
     /// </summary>
     public const int UncheckedBytesMax = 64 << 10;
 
@@ -24,8 +25,8 @@ internal static class FrameEstimate
     private const int OperandBytes = 64;
 
     // The frame bytes that are assumed for the JIT's temporaries, per byte of WebAssembly code. Measured for .NET 10 on x64 in bytes of
-    // frame per byte of code, with functions that keep every result: i32 0.6, i64 1.5, f64 2.0, vectors 4.0 (local.get, v128.not,
-    // local.tee: 48,016 bytes for 12,004).
+    // frame per byte of code, with functions that keep every intermediate result alive: i32 0.6, i64 1.5, f64 2.0, vectors 4.0 (12,004
+    // bytes of repeated local.get, v128.not and local.tee gave a frame of 48,016 bytes).
     private const int BytesPerCodeByte = 4;
 
     public static int Bytes(FunctionType type, FunctionBody body) =>

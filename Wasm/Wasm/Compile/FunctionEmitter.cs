@@ -5,8 +5,8 @@ using Wetware.Wasm.Binary;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Emits one function. This class emits the start, the variables and the counting of fuel (executed instructions); the emitters that it
-/// owns emit the rest.
+/// Emits one function. This class emits the prologue, the accesses to locals and the counting of fuel (executed instructions); the emitters
+/// that it owns emit the rest.
 /// </summary>
 internal sealed class FunctionEmitter
 {

@@ -62,8 +62,7 @@ internal sealed record FunctionFacts(bool Calls, bool Loops, bool UsesMemory, In
                 or Op.ReturnCallIndirect;
 
     /// <summary>
-    /// The fuel cost of an instruction. It is the same as in Wasmtime, so that a limit means the same on both engines. Instructions that
-    /// emit no code are free.
+    /// The fuel cost of an instruction, 0 or 1. It is the same as in Wasmtime, so that a fuel limit means the same there as in this engine.
     /// </summary>
     private static int Cost(int opcode) =>
         opcode is Op.Nop or Op.Drop or Op.Block or Op.Loop or Op.Unreachable or Op.Else or Op.End or Op.Return ? 0 : 1;

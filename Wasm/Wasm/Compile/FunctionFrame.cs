@@ -137,7 +137,7 @@ internal sealed class FunctionFrame
 
     /// <summary>
     /// Emits code that zeroes the function's locals. It is used instead of <see cref="MethodBuilder.InitLocals"/>, which would also zero
-    /// the area for the stack check.
+    /// all other IL locals, such as the one whose address the stack check takes.
     /// </summary>
     public void ZeroLocals()
     {
@@ -161,8 +161,8 @@ internal sealed class FunctionFrame
     }
 
     /// <summary>
-    /// Loads "hidden" zeros of these types from the context, so that the JIT does not know their value. Adding one prevents a faulty
-    /// optimisation of bit rotations.
+    /// Emits code that loads a "hidden" zero of each given type from the instance context, so that the JIT does not know its value. Adding
+    /// such a zero prevents a faulty optimisation of bit rotations.
     /// </summary>
     public void ReadyZeros(IntegerTypes types)
     {

@@ -4,8 +4,9 @@ using Wetware.Wasm.Binary;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Saves and restores a loop's float and vector locals around the rare call with which the guest yields to the scheduler. No register
-/// preserves them across a call, so the JIT would otherwise spill them in every iteration. The choice of locals affects only speed.
+/// Saves and restores a loop's float and vector locals around the rare call with which the guest yields to the scheduler. A call may
+/// overwrite all vector registers, so the JIT would otherwise spill those locals in every iteration. Which locals are saved affects only
+/// speed, never correctness.
 /// </summary>
 internal sealed class LoopFloats(ILGenerator il, ValType[] types, Func<ValType, Type> ilType, Action<int> load, Action<int> store)
 {

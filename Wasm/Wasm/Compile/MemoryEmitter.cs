@@ -47,8 +47,8 @@ internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, Mod
         OpCodes.Stind_I4,
     ];
 
-    // For each local that is used as an address: the highest offset whose access has been checked on every path to here. Memories never
-    // shrink.
+    // For each local that is used as an address: how many bytes from that address on have been bounds-checked on every path to here. A
+    // check stays valid until the local changes, because memories never shrink.
     private readonly Dictionary<int, ulong> _checked = [];
     private LocalBuilder? _base;
     private LocalBuilder? _bias;
@@ -69,7 +69,10 @@ internal sealed class MemoryEmitter(FunctionFrame frame, OperandStack stack, Mod
         Reload();
     }
 
-    /// <summary>Called after a call or memory.grow: the memory may be larger. It never moves.</summary>
+    /// <summary>
+    /// Emits code that reloads the memory's size after a call or memory.grow, which may have enlarged it. The base address needs no reload,
+    /// because a memory never moves.
+    /// </summary>
     public void AfterCall()
     {
         if (_bias is not null && module.MemoryMayGrow)

@@ -11,7 +11,7 @@ namespace Wetware.Wasm.Compile;
 /// <summary>Emits a validated module as one type of a new assembly, with a static method for each function.</summary>
 internal sealed class ModuleCompiler
 {
-    // The number of entry points that one emitted method sets, so that it is small enough to compile fast.
+    // Emitted helper methods fill the table of the functions' code addresses. Each stores at most this many, so that it compiles fast.
     private const int EntriesPerMethod = 500;
 
     private readonly ModuleDefinition _module;
@@ -40,7 +40,8 @@ internal sealed class ModuleCompiler
     {
         for (var i = _module.ImportedFunctions; i < _methods.Length; i++)
         {
-            // Charge each signature before defining its method, because many functions can share a type with a thousand parameters.
+            // Charge each signature to the JIT budget before defining its method, because many functions can share a type with a thousand
+            // parameters.
             _budget.Add(1, _module.TypeOf((uint)i).Parameters.Length);
             _budget.Check(0, _module.Bodies[i - _module.ImportedFunctions].Offset);
             _methods[i] = Define(string.Create(CultureInfo.InvariantCulture, $"{GuestTrace.MethodPrefix}{i}"), _module.TypeOf((uint)i));
@@ -98,8 +99,8 @@ internal sealed class ModuleCompiler
         var frame = FrameEstimate.Bytes(_module.TypeOf((uint)index), _module.Bodies[body]);
         if (frame > FrameEstimate.UncheckedBytesMax)
         {
-            // The function's frame could exceed the spare stack that is kept below the guest's limit before its own stack check runs. So a
-            // small wrapper checks the stack first.
+            // A function's own stack check runs after its frame has been allocated, and this frame could be larger than the spare stack
+            // below the guest's limit. So a small wrapper checks the stack first.
             var type = _module.TypeOf((uint)index);
             var inner = Define(string.Create(CultureInfo.InvariantCulture, $"{GuestTrace.LargeMethodPrefix}{index}"), type);
 

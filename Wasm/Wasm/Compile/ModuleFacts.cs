@@ -12,7 +12,7 @@ internal sealed class ModuleFacts
         MemoryMayGrow = memory.Maximum != memory.Minimum;
     }
 
-    /// <summary>The smallest size of the memory. Accesses to constant addresses below it need no check.</summary>
+    /// <summary>The declared minimum size of the first memory in bytes. Accesses to constant addresses below it need no check.</summary>
     public ulong MemoryBytesMin { get; }
 
     /// <summary>Whether the memory may be larger after a call.</summary>

@@ -15,7 +15,8 @@ internal sealed class NumericEmitter
     private static readonly MethodInfo SingleToBits = Methods.Of(typeof(BitConverter), nameof(BitConverter.SingleToInt32Bits));
     private static readonly MethodInfo DoubleToBits = Methods.Of(typeof(BitConverter), nameof(BitConverter.DoubleToInt64Bits));
 
-    // By opcode: the IL opcodes to emit, or the method to call. A method that can trap also takes the context, the function and the offset.
+    // By opcode: the IL opcodes to emit, or the method to call. A method that can trap also takes the instance context, the function's
+    // index and the instruction's offset, to report where it trapped.
     private static readonly Recipe?[] Recipes = Build();
 
     private readonly FunctionFrame _frame;
@@ -102,8 +103,8 @@ internal sealed class NumericEmitter
     /// <summary>
     /// Emits a binary operation whose operands may be bit rotations. The JIT miscompiles a rotation that is compared with zero, so
     /// rotations are hidden from it by adding a zero whose value it does not know. If one operand is a rotation, that zero is added to the
-    /// other operand, so that the processor can rotate and add in parallel. If both are rotations, the result is hidden instead, because
-    /// the JIT may know that one of them is zero.
+    /// other operand, so that the processor can rotate and add in parallel. If both are rotations, the zero is added to the result instead,
+    /// because the JIT may know that one operand is zero and reduce the result to the other rotation.
     /// </summary>
     private void Combine(int opcode)
     {
@@ -133,8 +134,8 @@ internal sealed class NumericEmitter
     }
 
     /// <summary>
-    /// Emits i32.shr_u as a shift of 64 bits, at no cost. The JIT combines x shl n and x shr (32 - n) to a rotation, which is wrong for n =
-    /// 0 and for comparisons of the result with zero.
+    /// Emits i32.shr_u as a 64-bit shift, which is just as fast. With a 32-bit shift, the JIT would combine x shl n and x shr (32 - n) into
+    /// a rotation, which it miscompiles for n = 0 and for comparisons of the result with zero.
     /// </summary>
     private void ShiftRight()
     {
@@ -332,7 +333,9 @@ internal sealed class NumericEmitter
         /// <summary>The opcode that replaces the method if the divisor is a constant that cannot trap.</summary>
         public OpCode? Plain { get; init; }
 
-        /// <summary>Whether the method can trap. It then takes the context, the function and the offset.</summary>
+        /// <summary>
+        /// Whether the method can trap. It then also takes the instance context, the function's index and the instruction's offset.
+        /// </summary>
         public bool IsSited { get; init; }
     }
 }

@@ -4,15 +4,15 @@ using Wetware.Core;
 namespace Wetware.Wasm.Compile;
 
 /// <summary>
-/// Moves the operands of an <see cref="OperandStack"/> from the IL stack to slots: IL locals for each depth and type. Where several paths
-/// join, all of them have put their operands into the same slots. This class shares the list of operands with the stack, and keeps the
-/// invariant that the operands of kind Stack are exactly the IL stack.
+/// Moves the operands of an <see cref="OperandStack"/> from the IL stack to slots: IL locals, one for each depth (position from the bottom
+/// of the stack) and type. Where several paths join, all of them have put their operands into the same slots. This class shares the list of
+/// operands with the stack, and keeps the invariant that the operands of kind Stack are exactly the IL stack.
 /// </summary>
 internal sealed class OperandSlots(List<Operand> operands, FunctionFrame frame)
 {
     private ILGenerator Il => frame.Il;
 
-    /// <summary>Saves the operands that refer to a local, before the local changes.</summary>
+    /// <summary>Copies the operands that refer to a local into their slots. Called before the local changes.</summary>
     public void Detach(int local)
     {
         for (var i = 0; i < operands.Count; i++)

@@ -19,7 +19,7 @@ internal sealed class OperandStack
         Slots = new OperandSlots(_operands, frame);
     }
 
-    /// <summary>The slots for operands before code that several paths reach.</summary>
+    /// <summary>Moves operands into slots, which is needed before code that several paths reach.</summary>
     public OperandSlots Slots { get; }
 
     public int Count => _operands.Count;
@@ -51,10 +51,12 @@ internal sealed class OperandStack
 
     /// <summary>
     /// Emits code that puts the top <paramref name="count"/> operands on the IL stack, in order and without pending operations, and removes
-    /// them here.
+    /// them from this compile-time stack.
     /// </summary>
     /// <param name="count">The number of operands.</param>
-    /// <param name="alone">Whether constants below stay unloaded, because a branch follows.</param>
+    /// <param name="alone">
+    /// Whether the constants and locals below these operands must stay off the IL stack, because a branch follows.
+    /// </param>
     public void Load(int count, bool alone = false)
     {
         Settle(count);
@@ -62,7 +64,10 @@ internal sealed class OperandStack
         LoadPending(count, alone);
     }
 
-    /// <summary>Prepares the top operands for loading. This may complete some pending operations, so check for them afterwards.</summary>
+    /// <summary>
+    /// Prepares the top operands for loading: spills them to slots if one that is not yet loaded lies below one that is on the IL stack.
+    /// Spilling emits their pending operations, so look at <c>Pending</c> only afterwards.
+    /// </summary>
     public void Settle(int count)
     {
         if (IsMixed(_operands.Count - count))
@@ -226,7 +231,10 @@ internal sealed class OperandStack
         return false;
     }
 
-    /// <summary>Loads the constants and locals directly below, so that the next results can stay above them on the IL stack.</summary>
+    /// <summary>
+    /// Loads the constants and locals that lie directly below the operand at <c>first</c>, so that the next results can stay above them on
+    /// the IL stack.
+    /// </summary>
     private void FlushBelow(int first)
     {
         var start = first;
@@ -235,7 +243,7 @@ internal sealed class OperandStack
             start--;
         }
 
-        // Operands in slots could be loaded too, but branches need them to stay there.
+        // Operands in slots could be loaded too, but branches need them to stay in the slots.
         for (var i = start; i < first; i++)
         {
             Slots.Emit(_operands[i]);

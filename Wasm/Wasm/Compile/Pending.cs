@@ -7,8 +7,8 @@ internal enum Pending
     Nothing,
 
     /// <summary>
-    /// An operation that does not change the value. It hides a rotation from the JIT, which miscompiles a rotation that is compared with
-    /// zero.
+    /// The addition of a zero whose value the JIT does not know. It hides a rotation from the JIT, which miscompiles a rotation that is
+    /// compared with zero.
     /// </summary>
     Disguise,
 

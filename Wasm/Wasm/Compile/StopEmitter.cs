@@ -26,7 +26,9 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
     /// every frame.
     /// </summary>
     /// <param name="offset">Where the function starts.</param>
-    /// <param name="further">The bytes that must fit below the frame; null for none.</param>
+    /// <param name="further">
+    /// An IL local with the number of further stack bytes that must be free below the current frame; null for none.
+    /// </param>
     public void CheckStack(int offset, LocalBuilder? further = null)
     {
         var (probe, enough) = (Il.DeclareLocal(typeof(byte)), Il.DefineLabel());
@@ -50,7 +52,7 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
         }
     }
 
-    /// <summary>Emits a check for a stop. The IL stack must be empty.</summary>
+    /// <summary>Emits a check that leaves the function if the guest has been stopped. The IL stack must be empty.</summary>
     public void CheckStop()
     {
         Load(Interrupt);
@@ -58,8 +60,8 @@ internal sealed class StopEmitter(FunctionFrame frame, int function)
     }
 
     /// <summary>
-    /// Branches to the start of a loop unless the guest is stopped. The check is at the end of the loop, so that an iteration needs only
-    /// one branch.
+    /// Branches to the start of a loop unless the guest is stopped. A guest that has lost its time slice waits here first. The check is at
+    /// the end of the loop, so that an iteration needs only one branch.
     /// </summary>
     public void Repeat(Label head)
     {

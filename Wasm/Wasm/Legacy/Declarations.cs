@@ -52,10 +52,10 @@ internal sealed class Declarations(ModuleEditor editor)
     /// Returns the index of a block type that has the parameters of another block, and whose results are the values that a catch clause
     /// passes.
     /// </summary>
-    /// <param name="block">The type of the other block; negative if it has no parameters.</param>
+    /// <param name="block">The type index of the other block; negative if it has no type index, and so no parameters.</param>
     /// <param name="tag">The tag of the clause; null for none.</param>
     /// <param name="hasReference">Whether the clause passes the exception too.</param>
-    /// <param name="offset">Where the other block starts.</param>
+    /// <param name="offset">The offset of the other block in the module, for error messages.</param>
     public int Catching(long block, uint? tag, bool hasReference, int offset)
     {
         var taken = block < 0 ? default : Find(_types, block, offset, "type");

@@ -97,7 +97,10 @@ internal sealed class FunctionTranslator(ModuleEditor editor, Declarations decla
         }
     }
 
-    /// <summary>Opens a block for the whole try, one for each handler with the first innermost, and a try_table for the body.</summary>
+    /// <summary>
+    /// Opens nested blocks for a legacy try. From the outside in: one for the whole try, one for each handler from the last to the first,
+    /// and a try_table for the body.
+    /// </summary>
     private void Try(ref ByteReader code, int at)
     {
         var (scope, type) = (scopes.Dequeue(), BlockType(ref code));

@@ -26,7 +26,7 @@ internal sealed class Scope(int opcode)
     /// <summary>The depth of the new block that receives delegated exceptions.</summary>
     public int Landing { get; set; }
 
-    /// <summary>How many of its handlers the writer has begun.</summary>
+    /// <summary>The number of this scope's handlers whose translation has begun.</summary>
     public int Begun { get; set; }
 
     /// <summary>The local with the exception of the current handler; null if the handler does not rethrow it.</summary>

@@ -40,7 +40,8 @@ internal static class HostFiles
             );
 
     /// <summary>
-    /// Whether only the current user can write to a file or folder. On Windows, the folders of a user are private by default.
+    /// Whether only the current user can write to a file or folder. On Windows it checks nothing and returns true, because the folders of a
+    /// user are private by default there.
     /// </summary>
     public static bool IsPrivate(string path) =>
         OperatingSystem.IsWindows()
@@ -79,7 +80,7 @@ internal static class HostFiles
         File.SetLastWriteTimeUtc(file, Time(modified) ?? File.GetLastWriteTimeUtc(file));
     }
 
-    /// <summary>Renames, and replaces a file or an empty folder.</summary>
+    /// <summary>Renames a file or folder. If the target is a file or an empty folder, it is replaced.</summary>
     public static void Move(string source, string target)
     {
         if (OperatingSystem.IsLinux())

@@ -11,7 +11,9 @@ internal static unsafe partial class HostThread
     private const int DontNeed = 4;
     private const int CurrentThreadWindows = -2;
 
-    /// <summary>How long the thread has used a processor.</summary>
+    /// <summary>
+    /// The processor time that the calling thread has used. If the system does not report it, this is the time of a monotonic clock.
+    /// </summary>
     public static TimeSpan ProcessorTime
     {
         get

@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Wetware.Wasm.Platform;
 
 /// <summary>
-/// The system calls for what the base library hides: inodes, hard links, and times in nanoseconds. None follows a link at the end of its
-/// path. A failure is an <see cref="IOException"/> with the error number, as in the base library.
+/// The system calls for what the base library hides: inodes, hard links, and times in nanoseconds. None of them follows a symbolic link in
+/// the last component of a path. A failure is an <see cref="IOException"/> with the error number, as in the base library.
 /// </summary>
 internal static unsafe partial class LinuxFiles
 {

@@ -17,7 +17,10 @@ internal sealed class MappingBudget(long countMax)
     /// <summary>The additional mappings of a memory with a copy-on-write image, which splits the memory's mapping.</summary>
     public const int PerImage = 2;
 
-    /// <summary>The number of mappings of a thread: its stack and its guard page. See <see cref="SignalStack"/>.</summary>
+    /// <summary>
+    /// The number of mappings of a thread: its stack and its guard page. <see cref="SignalStack"/> saves the mappings of separate signal
+    /// stacks.
+    /// </summary>
     public const int PerThread = 2;
 
     private const string Setting = "/proc/sys/vm/max_map_count";

@@ -12,7 +12,7 @@ internal readonly unsafe partial struct SignalStack : IDisposable
 {
     /// <summary>
     /// The size of the signal stack in bytes. Wasmtime would replace a smaller signal stack, and the .NET runtime would then never release
-    /// its own.
+    /// the signal stack that it has allocated.
     /// </summary>
     public const int Bytes = 256 << 10;
 

@@ -117,8 +117,8 @@ internal static class Arithmetic
     public static long RotateRight(long a, long count) => (long)BitOperations.RotateRight((ulong)a, (int)count);
 
     /// <summary>
-    /// Selects without a branch. Compilers use select where a branch would be mispredicted, and the JIT does not create conditional moves
-    /// in loops. This form has the shortest path from each operand to the result: two operations.
+    /// Selects without a branch. Compilers that target WebAssembly emit select where a branch would be mispredicted, but the JIT does not
+    /// create conditional moves in loops. This form has the shortest path from each operand to the result: two operations.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Select(int first, int second, int condition)
@@ -148,7 +148,7 @@ internal static class Arithmetic
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SelectUnlessNegative(int first, int second, long difference) => SelectIfNegative(second, first, difference);
 
-    /// <summary>Selects by <c>value == 0</c>. A value that is only 0 or 1 serves as the condition directly.</summary>
+    /// <summary>Returns <c>first</c> if <c>value</c> is zero, and otherwise <c>second</c>, without a branch.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SelectIfZero(int first, int second, int value) => Select(second, first, value);
 
@@ -181,7 +181,8 @@ internal static class Arithmetic
     }
 
     /// <summary>
-    /// Charges a bulk instruction one unit for each byte or element. Copying the segments into a new instance costs no fuel.
+    /// Charges a bulk instruction one unit of fuel for each byte or element. A negative <c>function</c> means that segments are being
+    /// copied into a new instance, which costs no fuel.
     /// </summary>
     public static void BurnBulk(InstanceContext context, uint count, int function, int offset)
     {

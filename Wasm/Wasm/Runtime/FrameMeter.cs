@@ -6,7 +6,7 @@ namespace Wetware.Wasm.Runtime;
 /// <summary>
 /// Measures the stack frame of a large function, whose estimate can be a thousand times too high. It calls the function on a thread with
 /// enough stack for the estimate, with the stop flag already set. The function then records the depth of the stack, and returns before its
-/// first instruction. The JIT compiles a guest's function only once, so the frame stays as measured.
+/// first instruction. Large functions are excluded from tiered compilation, so the frame stays as measured.
 /// </summary>
 internal static unsafe class FrameMeter
 {

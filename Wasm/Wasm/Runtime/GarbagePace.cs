@@ -24,8 +24,8 @@ internal sealed class GarbagePace
     private long _runsFrom;
 
     /// <summary>Returns the milliseconds for which a guest must sleep.</summary>
-    /// <param name="bytes">The bytes that the guest has allocated since its last call.</param>
-    /// <param name="now">A clock in milliseconds.</param>
+    /// <param name="bytes">The bytes that the guest has allocated since it last called this method.</param>
+    /// <param name="now">The time of a monotonic clock, in milliseconds.</param>
     /// <param name="paused">The milliseconds of all GC pauses so far.</param>
     public int Rest(long bytes, long now, long paused)
     {

@@ -9,7 +9,10 @@ internal static class GuestTrace
 {
     public const string MethodPrefix = "f";
 
-    /// <summary>The prefix of a function whose stack check is a separate method. That method has <see cref="MethodPrefix"/>.</summary>
+    /// <summary>
+    /// The name prefix for the body of a function with a large frame. A wrapper method checks the stack before it calls that body, and its
+    /// name starts with <see cref="MethodPrefix"/>.
+    /// </summary>
     public const string LargeMethodPrefix = "F";
 
     private static readonly ConditionalWeakTable<Type, CompiledModule> Modules = [];

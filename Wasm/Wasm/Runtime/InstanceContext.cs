@@ -16,7 +16,8 @@ internal unsafe class InstanceContext
     public ulong MemoryBias = ulong.MaxValue;
 
     /// <summary>
-    /// The lowest address at which a frame may start. It is raised to the top of the address space to stop the guest at its next call.
+    /// The lowest address at which a frame may start. It is raised to the top of the address space to stop or preempt the guest at its next
+    /// call.
     /// </summary>
     public nuint StackLimit = nuint.MaxValue;
 
@@ -32,13 +33,13 @@ internal unsafe class InstanceContext
     /// <summary>The slots of all globals, including imported ones, by index.</summary>
     public byte** GlobalSlots;
 
-    /// <summary>The buffer for all results after the first. All instances of a store share it.</summary>
+    /// <summary>The buffer in which a function with several results returns all but the first. All instances of a store share it.</summary>
     public byte* Results;
 
     /// <summary>As <see cref="Results"/>, for references.</summary>
     public object?[] ReferenceResults = [];
 
-    /// <summary>The globals with reference types, by index; null for others.</summary>
+    /// <summary>All globals, by index. Emitted code uses this array only for those with reference types.</summary>
     public Global[] ReferenceGlobals = [];
 
     /// <summary>The imported functions.</summary>
@@ -65,13 +66,14 @@ internal unsafe class InstanceContext
     /// <summary>Zero, hidden from the JIT, which miscompiles rotations that are compared with a known zero.</summary>
     public long Zero;
 
-    /// <summary>All memories. The first one is behind <see cref="MemoryBase"/>.</summary>
+    /// <summary>All memories. <see cref="MemoryBase"/> points to the first one.</summary>
     public Memory[] Memories = [];
 
     public Tag[] Tags = [];
 
     /// <summary>
-    /// The exception for which the running function is searching for a handler. Invariant: null whenever guest code runs.
+    /// The guest exception for which the running function is searching for a handler. Invariant: it is null again before the guest's next
+    /// instruction runs.
     /// </summary>
     public Thrown? Thrown;
 
@@ -84,7 +86,9 @@ internal unsafe class InstanceContext
     /// <summary>The store of the instance; null in the dummy context with which a function's frame size is measured.</summary>
     public Store? Store;
 
-    /// <summary>The depth of the stack when the guest was last stopped.</summary>
+    /// <summary>
+    /// The stack address just below the frame that last returned because the guest was stopped. It is used to measure frame sizes.
+    /// </summary>
     public nuint StoppedAt;
 
     /// <summary>Whether the module was compiled to count fuel.</summary>

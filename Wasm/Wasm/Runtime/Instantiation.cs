@@ -108,8 +108,8 @@ internal static unsafe class Instantiation
     }
 
     /// <summary>
-    /// Creates the tables and the memory. Returns true if the memory already contains the active data segments, because it maps them
-    /// copy-on-write.
+    /// Creates the tables and memories that the module does not import. Returns true if the memory already contains the active data
+    /// segments, because it maps them copy-on-write.
     /// </summary>
     private static bool Own(Store store, CompiledModule module, InstanceContext context)
     {

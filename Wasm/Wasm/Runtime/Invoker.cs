@@ -1,6 +1,6 @@
 namespace Wetware.Wasm.Runtime;
 
-/// <summary>Calls functions with values in arrays.</summary>
+/// <summary>Calls WebAssembly functions from the host, with the arguments and results in arrays.</summary>
 internal static class Invoker
 {
     public delegate void Stub(InstanceContext context, nint code, Value[] arguments, Value[] results);

@@ -70,7 +70,8 @@ internal sealed partial class MemoryImage
     }
 
     /// <summary>
-    /// The end address of the last data segment; null if a segment may not fit in the memory, or if an image is not worthwhile.
+    /// The end address of the last data segment; null if a segment's address is not a constant, if a segment exceeds the memory's initial
+    /// size, or if an image is not worthwhile.
     /// </summary>
     private static ulong? End(ModuleDefinition module)
     {

@@ -40,10 +40,13 @@ internal sealed unsafe class ModuleCode
     /// <summary>The size of the functions in bytes of IL.</summary>
     public long IlBytes { get; init; }
 
-    /// <summary>Functions too large to be optimised.</summary>
+    /// <summary>The indices of the functions that are too large for the JIT to optimise.</summary>
     public List<int> Unoptimised { get; }
 
-    /// <summary>The code of a function to which references exist, because it is exported, in a segment, or used in ref.func.</summary>
+    /// <summary>
+    /// Returns the address of a function's code. Only the start function and the functions that can be referenced have one: those that are
+    /// exported, in a segment, or used in ref.func.
+    /// </summary>
     public nint EntryPoint(int function)
     {
         Core.Invariant.Check(_entryPoints[function] != 0);

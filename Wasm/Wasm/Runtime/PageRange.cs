@@ -6,8 +6,8 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// A range of addresses. Its first bytes are usable, and initially zero. It is reserved without access, and made accessible as
-/// it grows.
+/// The range of virtual addresses behind a linear memory. It is reserved as a whole without access, and made accessible from its start as
+/// the memory grows. Accessible bytes are initially zero.
 /// </summary>
 internal sealed unsafe partial class PageRange : CriticalFinalizerObject, IDisposable
 {

@@ -70,7 +70,9 @@ internal static class Results
         Indirect(il, type, store: false);
     }
 
-    /// <summary>Emits the return of a delegate's results.</summary>
+    /// <summary>
+    /// Emits code that passes on the value that a host delegate returned: the first result on the IL stack, and any others in their slots.
+    /// </summary>
     public static void Return(ILGenerator il, DelegateShape shape, LocalBuilder returned)
     {
         if (!shape.ReturnsTuple)

@@ -6,8 +6,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Wasm.Runtime;
 
 /// <summary>
-/// The assembly that contains the stubs between the host and guests. There is one stub per delegate type of the host program, so it need
-/// not be collectible.
+/// The assembly that contains the stubs between the host and guests. There is one stub per delegate type of the host program, so their
+/// number is bounded, and the assembly need not be collectible.
 /// </summary>
 internal static class StubAssembly
 {

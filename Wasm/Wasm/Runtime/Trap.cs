@@ -4,7 +4,7 @@ namespace Wetware.Wasm.Runtime;
 
 /// <summary>
 /// The methods that emitted code calls to trap. They take the running instance, the function's index and the instruction's offset. Most
-/// return the exception. The caller throws it, so that the JIT knows the path as cold and saves no registers for it.
+/// return the exception. The emitted code throws it, so that the JIT treats the path as cold and saves no registers for it.
 /// </summary>
 internal static class Trap
 {

@@ -92,8 +92,8 @@ internal static class ModuleValidator
             throw Invalid(0, "non-empty tag result type");
         }
 
-        // Exceptions live on the .NET heap, so limit them. A guest could fill that heap by storing them in tables, or by nesting them in
-        // each other.
+        // Guest exceptions live on the .NET heap, so limit their size and where they can be stored. A guest could fill that heap by storing
+        // them in tables, or by nesting them in each other.
         types.ForEach(static type => Within(type.Parameters.Length, ModuleLimits.TagParametersMax, nameof(ModuleLimits.TagParametersMax)));
         if (
             types.Exists(static type => type.Parameters.Contains(ValType.ExnRef))

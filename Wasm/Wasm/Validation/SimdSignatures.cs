@@ -7,7 +7,7 @@ namespace Wetware.Wasm.Validation;
 
 /// <summary>
 /// The vector instructions that are implemented by one method each, by opcode. The method's signature is the instruction's type, so the
-/// validator and the compiler always agree. An int parameter named "lane" is an immediate.
+/// validator and the compiler always agree. An int parameter named "lane" receives the instruction's lane immediate, and is not an operand.
 /// </summary>
 internal static class SimdSignatures
 {

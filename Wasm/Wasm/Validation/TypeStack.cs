@@ -137,7 +137,9 @@ internal sealed class TypeStack(ModuleLimits limits)
         _frames[^1] = frame;
     }
 
-    /// <summary>The types that a branch to the label <paramref name="depth"/> blocks out needs.</summary>
+    /// <summary>
+    /// The operand types that a branch to a label must pass. A <paramref name="depth"/> of 0 is the innermost open block.
+    /// </summary>
     public ReadOnlySpan<ValType> Label(uint depth)
     {
         if (depth >= (uint)_frames.Count)

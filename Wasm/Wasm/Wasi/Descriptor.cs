@@ -2,7 +2,10 @@ using Wetware.Wasm.Platform;
 
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>An open descriptor of a guest. The methods here reject operations that a kind of descriptor does not support.</summary>
+/// <summary>
+/// An open descriptor of a guest. The base implementations reject reading, writing and setting times, and each subclass overrides what it
+/// supports.
+/// </summary>
 internal abstract class Descriptor
 {
     /// <summary>The flag of a descriptor whose reads return EAGAIN instead of waiting.</summary>
@@ -31,7 +34,7 @@ internal abstract class Descriptor
 
     public virtual bool CanWrite => true;
 
-    /// <summary>Called before waiting for input. Starts the work that is needed to detect it.</summary>
+    /// <summary>Called before waiting for input. Starts the work that is needed to detect input, such as reading ahead.</summary>
     public virtual void Prepare() { }
 
     public virtual Errno Read(Span<byte> destination, CancellationToken stopping, out int count)

@@ -8,8 +8,8 @@ namespace Wetware.Wasm.Wasi;
 /// never leave its root.
 /// </summary>
 /// <param name="root">The preopened folder on this host, with links resolved.</param>
-/// <param name="inside">The components of the path from there to this folder.</param>
-/// <param name="writable">Whether the guest can change its content.</param>
+/// <param name="inside">The components of the path from the preopened folder to this folder.</param>
+/// <param name="writable">Whether the guest can change the folder's content.</param>
 /// <param name="guestName">The guest's name for a preopened folder; otherwise null.</param>
 internal sealed class DirectoryDescriptor(string root, string[] inside, bool writable, string? guestName) : Descriptor
 {
@@ -26,8 +26,8 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
     public string? GuestName { get; } = guestName;
 
     /// <summary>
-    /// Whether a component of the path has become a link. No component was a link when the folder was opened. A guest could move the folder
-    /// and replace it by a link that leads outside.
+    /// Whether a component of this folder's path has become a symbolic link. None was when the folder was opened, but a guest could move
+    /// the folder and replace it by a link that leads out of the preopened folder.
     /// </summary>
     public bool IsReplaced
     {
@@ -69,7 +69,7 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
         }
     }
 
-    /// <exception cref="IOException">The folder has been replaced.</exception>
+    /// <exception cref="IOException">A component of the folder's path has been replaced by a symbolic link.</exception>
     public PinnedPath Pin() => IsReplaced ? throw new DirectoryNotFoundException() : new(Root, Inside);
 
     public override void Flush()

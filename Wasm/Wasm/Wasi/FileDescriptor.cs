@@ -5,9 +5,10 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>An open file of a preopened folder.</summary>
-/// <param name="handle">The file; owned.</param>
+/// <param name="handle">The open file, which this descriptor closes.</param>
 /// <param name="openedAs">
-/// The path at which the file was opened. The guest may have replaced the file at this path, so no operation uses it.
+/// The path at which the file was opened. The guest may have replaced the file at this path, so reads, writes and other changes use only
+/// the handle.
 /// </param>
 internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : Descriptor
 {
@@ -20,7 +21,9 @@ internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : D
 
     public FolderQuota? Quota { get; init; }
 
-    /// <summary>Whether the file may have been deleted. Only on Linux can a deleted file be told from a renamed one.</summary>
+    /// <summary>
+    /// Whether the file might have been deleted since it was opened. Only on Linux can a deleted file be told from a renamed one.
+    /// </summary>
     public bool MayBeDeleted => OperatingSystem.IsLinux() ? Status.Links == 0 : HostFiles.Status(openedAs)?.Size != Length;
 
     public long Position { get; set; }

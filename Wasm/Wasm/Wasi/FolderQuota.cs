@@ -7,15 +7,16 @@ namespace Wetware.Wasm.Wasi;
 /// fit, the folder is measured again. Only the guest's thread uses it.
 /// </summary>
 /// <param name="root">The folder.</param>
-/// <param name="bytesMax">The limit.</param>
-/// <param name="changed">Called with the new state when the folder becomes full or stops being full.</param>
+/// <param name="bytesMax">The limit in bytes.</param>
+/// <param name="changed">Called with true when a charge is first refused, and with false when a charge fits again.</param>
 internal sealed class FolderQuota(string root, long bytesMax, Action<bool> changed)
 {
     /// <summary>The bytes that are charged for each file, folder and link in addition to its length: one disk block.</summary>
     private const long EntryBytes = 4096;
 
     /// <summary>
-    /// The maximum length in bytes of a path below the root. The host could neither measure nor delete a much longer one.
+    /// The maximum length in bytes of a path below the root. The system limits the length of paths, so the host could neither measure nor
+    /// delete a file with a much longer one.
     /// </summary>
     private const int PathBytesMax = 512;
 

@@ -7,7 +7,7 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
-/// Accesses a guest's memory for WASI functions. Every method checks the address and returns false if it is out of bounds.
+/// Accesses a guest's memory for WASI functions. Every method checks the address and returns false or Fault if it is out of bounds.
 /// </summary>
 internal readonly struct GuestMemory(IInstance instance)
 {
@@ -60,7 +60,7 @@ internal readonly struct GuestMemory(IInstance instance)
         return inside;
     }
 
-    /// <summary>Reads a path. Returns Success, Fault, or IlSeq for bytes that are not UTF-8.</summary>
+    /// <summary>Reads a path. Returns Success, Fault, NameTooLong, or IlSeq for bytes that are not UTF-8.</summary>
     public Errno Text(int address, int count, out string text)
     {
         text = string.Empty;
@@ -83,7 +83,9 @@ internal readonly struct GuestMemory(IInstance instance)
         return Errno.Success;
     }
 
-    /// <summary>Reads entry <paramref name="index"/> of an array of buffers.</summary>
+    /// <summary>
+    /// Reads entry <paramref name="index"/> of an array of iovecs (pairs of address and length), and returns the buffer that it describes.
+    /// </summary>
     public bool Vector(int vectors, int index, out Span<byte> buffer)
     {
         buffer = default;

@@ -1,8 +1,9 @@
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
-/// The host's side of a guest's only socket, in module "ww". All methods are called on the guest's thread and must not block. The host
-/// raises <see cref="Changed"/>, from any thread, when an operation that returned WouldBlock may succeed.
+/// The host's side of a guest's only socket, which the guest uses through the functions that it imports from the module "ww". All methods
+/// are called on the guest's thread and must not block. The host raises <see cref="Changed"/>, from any thread, when an operation that
+/// returned WouldBlock may succeed.
 /// </summary>
 public interface IGuestSocket
 {
@@ -15,10 +16,10 @@ public interface IGuestSocket
     /// <summary>Whether a write would not return WouldBlock.</summary>
     bool CanWrite { get; }
 
-    /// <summary>Moves bytes to the guest.</summary>
+    /// <summary>Called when the guest reads. Copies the available bytes into the guest's buffer.</summary>
     SocketState Read(Span<byte> destination, out int count);
 
-    /// <summary>Takes bytes from the guest. The span is valid during the call.</summary>
+    /// <summary>Called when the guest writes. Takes bytes from the guest's buffer, which is valid only during the call.</summary>
     SocketState Write(ReadOnlySpan<byte> source, out int count);
 
     /// <summary>Called when the guest closed its side or exited.</summary>

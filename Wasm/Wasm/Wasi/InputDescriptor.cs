@@ -15,7 +15,7 @@ namespace Wetware.Wasm.Wasi;
 )]
 internal sealed class InputDescriptor(Stream stream, bool blocks) : Descriptor
 {
-    // The buffer starts small, so that a waiting guest costs little, and doubles while the stream fills it.
+    // The buffer starts small, so that a waiting guest costs little, and doubles whenever a read has filled it completely.
     private const int BufferBytesMin = 1 << 10;
     private const int BufferBytesMax = 256 << 10;
 
@@ -60,7 +60,7 @@ internal sealed class InputDescriptor(Stream stream, bool blocks) : Descriptor
             Finish(stopping);
         }
 
-        // During a read, the stream owns the buffer.
+        // No read of the stream may be in progress here, because the stream would own the buffer.
         Core.Invariant.Check(_reading is null && _taken <= _filled && _filled <= _buffer.Length);
         count = Math.Min(destination.Length, _filled - _taken);
         _buffer.AsSpan(_taken, count).CopyTo(destination);

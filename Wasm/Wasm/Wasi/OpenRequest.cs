@@ -81,8 +81,8 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
     }
 
     /// <summary>
-    /// A link may have appeared at the path since it was checked. Neither an exclusive creation nor a PinnedPath, which holds each
-    /// component open, follows that link.
+    /// Opens or creates the file. A symbolic link might have appeared at the path since it was checked. Neither an exclusive creation nor a
+    /// PinnedPath, which holds each component open, follows that link.
     /// </summary>
     private static Microsoft.Win32.SafeHandles.SafeFileHandle OpenFile(ResolvedPath place, FileMode mode, FileAccess access, bool isNew)
     {

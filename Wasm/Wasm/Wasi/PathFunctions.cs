@@ -113,7 +113,10 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
         : to.Vacancy is not Errno.Success and var taken ? taken
         : Create(to, () => LinuxFiles.Link(from.Host, to.Host));
 
-    /// <summary>Creates a link. Its target must not be absolute. The target is checked when the link is followed.</summary>
+    /// <summary>
+    /// Creates a symbolic link. Its target must not be absolute. Whether the target leaves the guest's folder is checked only when the link
+    /// is followed.
+    /// </summary>
     private static Errno Symlink(GuestMemory memory, int address, int count, ResolvedPath place) =>
         memory.Text(address, count, out var target) is not Errno.Success and var unread ? unread
         : target.Length == 0 ? Errno.NoEnt

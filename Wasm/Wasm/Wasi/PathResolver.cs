@@ -6,7 +6,8 @@ namespace Wetware.Wasm.Wasi;
 
 /// <summary>
 /// Resolves a guest's path below a folder, component by component. It follows links itself, so neither "..", an absolute path nor a link
-/// can lead outside. A <see cref="PinnedPath"/> keeps the result inside while another process moves links.
+/// can lead outside. A <see cref="PinnedPath"/> keeps the result inside the folder even if another process replaces a component by a link
+/// meanwhile.
 /// </summary>
 internal static class PathResolver
 {
@@ -39,7 +40,7 @@ internal static class PathResolver
         {
             if (component is "." or "..")
             {
-                // ".." may not leave the folder at which the path starts, even if that lies inside a larger preopened folder.
+                // ".." must not leave the folder at which the path starts, even if that folder lies inside a larger preopened folder.
                 var depth = component == "." ? inside.Count : inside.Count - 1;
                 if (depth < folder.Inside.Length)
                 {

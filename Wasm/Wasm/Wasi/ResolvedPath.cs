@@ -4,9 +4,11 @@ namespace Wetware.Wasm.Wasi;
 
 /// <summary>The place that a guest's path names. Invariant: all components before the last are folders, and not links.</summary>
 /// <param name="Folder">Where the path started.</param>
-/// <param name="Inside">The components below the root of that folder.</param>
+/// <param name="Inside">The components of the whole path, from the preopened folder that contains <c>Folder</c>.</param>
 /// <param name="NeedsFolder">Whether the path ended in a slash, so that only a folder fits it.</param>
-/// <param name="Parent">The <see cref="PinnedPath"/> of the components before the last.</param>
+/// <param name="Parent">
+/// The host path of the folder that contains the last component. It comes from a <see cref="PinnedPath"/>, so it passes through no link.
+/// </param>
 internal sealed record ResolvedPath(DirectoryDescriptor Folder, string[] Inside, bool NeedsFolder, string Parent)
 {
     public string Host => Inside is [.., var last] ? Path.Combine(Parent, last) : Parent;

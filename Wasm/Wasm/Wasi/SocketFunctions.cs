@@ -2,8 +2,8 @@ namespace Wetware.Wasm.Wasi;
 
 /// <summary>
 /// The host functions that a guest imports from the module "ww": sock_read(buffer, length, &amp;count), sock_write(buffer, length,
-/// &amp;count), sock_close(). Each returns an error number and never blocks. After EAGAIN, wait in poll_oneoff on descriptor
-/// <see cref="WasiProcess.SocketDescriptorNumber"/>. A read of 0 bytes is the end.
+/// &amp;count), sock_close(). Each returns an error number and never blocks. After EAGAIN, the guest waits in poll_oneoff on descriptor
+/// <see cref="WasiProcess.SocketDescriptorNumber"/>. A successful read of 0 bytes means that the other side has closed.
 /// </summary>
 internal sealed class SocketFunctions(DescriptorTable descriptors)
 {

@@ -6,7 +6,7 @@ public enum SocketState
     /// <summary>Bytes were transferred.</summary>
     Done,
 
-    /// <summary>No byte could be transferred now. The socket reports when to try again.</summary>
+    /// <summary>No byte could be transferred now. The socket raises its <c>Changed</c> event when a retry may succeed.</summary>
     WouldBlock,
 
     /// <summary>The other side is closed: no more data can be read, and written data would be lost.</summary>

@@ -3,16 +3,16 @@ using Wetware.Core;
 
 namespace Wetware.Wasm.Wasi;
 
-/// <summary>The resources of a guest. It cannot use anything else.</summary>
+/// <summary>The resources that WASI gives a guest (a running WebAssembly program). The guest cannot use anything else.</summary>
 public sealed record WasiOptions
 {
-    /// <summary>The largest number of open descriptors.</summary>
+    /// <summary>The maximum number of open descriptors. At the limit, opening a file fails with EMFILE.</summary>
     public int DescriptorsMax { get; init; } = 256;
 
     /// <summary>The arguments. The first one is the program's name.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = ["guest"];
 
-    /// <summary>The environment.</summary>
+    /// <summary>The environment variables.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>The preopened folders. Their descriptors start at 3.</summary>
@@ -32,7 +32,7 @@ public sealed record WasiOptions
     /// </summary>
     public bool BlocksInStreams { get; init; }
 
-    /// <summary>The clock.</summary>
+    /// <summary>The source of the guest's real-time and monotonic clocks, and of its timeouts.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>Fills a buffer with random bytes.</summary>

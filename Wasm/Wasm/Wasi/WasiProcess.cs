@@ -6,15 +6,15 @@ namespace Wetware.Wasm.Wasi;
 /// </summary>
 public sealed class WasiProcess : IDisposable
 {
-    /// <summary>The name of the module for preview 1.</summary>
+    /// <summary>The name of the module from which guests import the functions of WASI preview 1.</summary>
     public const string ModuleName = "wasi_snapshot_preview1";
 
     /// <summary>The descriptor of the first preopened folder.</summary>
     public const int FirstPreopen = 3;
 
     /// <summary>
-    /// The descriptor of the socket in module "ww". It is far from the folders, because C libraries search for those from 3 on without
-    /// gaps.
+    /// The descriptor of the socket behind the import module "ww". It is far above those of the preopened folders, because C libraries find
+    /// the folders by probing consecutive descriptors from 3 on.
     /// </summary>
     public const int SocketDescriptorNumber = 1000;
 
@@ -48,8 +48,8 @@ public sealed class WasiProcess : IDisposable
                 new DirectoryDescriptor(root, [], preopen.Writable, preopen.GuestPath)
                 {
                     Rights = preopen.Writable ? Rights.Folder : Rights.ReadOnlyFolder,
-                    // Grant all rights even in a read-only folder. Otherwise a C library would silently drop the missing right, and the
-                    // later write would fail instead of the open.
+                    // Make all rights inheritable even in a read-only folder. Otherwise a C library that opens a file for writing would
+                    // silently leave the write right out of its request, and the later write would fail instead of the open.
                     Inheriting = Rights.All,
                     Quota = preopen.Quota,
                 }

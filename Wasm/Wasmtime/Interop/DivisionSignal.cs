@@ -4,16 +4,19 @@ namespace Wetware.Wasmtime.Interop;
 
 /// <summary>Keeps an integer division by zero in the host application a catchable exception, instead of a crash.</summary>
 /// <remarks>
-/// Wasmtime's first engine takes over SIGFPE, runs its handler on the thread's small signal stack, and passes on the signals of other code.
-/// The .NET runtime's handler expects the thread's own stack, on which it throws. On the signal stack, that handler overflows, and the
-/// process ends.
+/// When the first Wasmtime engine is created, Wasmtime takes over SIGFPE. Its handler runs on the thread's small signal stack, and passes
+/// signals that do not come from guest code on to the previous handler. The .NET runtime's handler expects the thread's own stack, on which
+/// it throws. On the signal stack, that handler overflows, and the process ends.
 /// </remarks>
 internal static partial class DivisionSignal
 {
     private const int SigFpe = 8;
     private const int OnSignalStack = 0x08000000;
 
-    /// <summary>Lets the handler run on the thread's own stack again, as it does without Wasmtime. Only x64 has this signal.</summary>
+    /// <summary>
+    /// Lets the handler run on the thread's own stack again, as it does without Wasmtime. Only x64 raises this signal for a division by
+    /// zero.
+    /// </summary>
     public static void UseOwnStack()
     {
         if (

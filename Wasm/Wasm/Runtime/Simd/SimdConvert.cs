@@ -49,7 +49,7 @@ internal static class SimdConvert
 
     public static Vector128<short> NarrowSaturated(Vector128<int> a, Vector128<int> b) => Vector128.NarrowWithSaturation(a, b);
 
-    /// <summary>Converts signed lanes to unsigned ones. Negative values become zero.</summary>
+    /// <summary>Converts signed lanes to unsigned ones of half the width, with saturation. Negative values become zero.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> NarrowUnsigned(Vector128<short> a, Vector128<short> b) =>
         Sse2.IsSupported

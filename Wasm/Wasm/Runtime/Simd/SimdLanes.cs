@@ -7,7 +7,10 @@ namespace Wetware.Wasm.Runtime.Simd;
 /// <summary>Vector instructions that create, extract and move lanes.</summary>
 internal static class SimdLanes
 {
-    /// <summary>i8x16.shuffle. The two masks select from each operand. An index of 255 gives zero.</summary>
+    /// <summary>
+    /// i8x16.shuffle. The mask of byte indices in <c>low</c> and <c>high</c> selects from <c>a</c>, and the second mask from <c>b</c>. An
+    /// index of 255 gives zero, and the two selections are ORed.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector128<byte> Shuffle(Vector128<byte> a, Vector128<byte> b, long low, long high, long lowOfSecond, long highOfSecond) =>
         Pick(a, Vector128.Create(low, high).AsByte()) | Pick(b, Vector128.Create(lowOfSecond, highOfSecond).AsByte());

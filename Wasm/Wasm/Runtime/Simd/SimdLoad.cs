@@ -4,8 +4,8 @@ using System.Runtime.Intrinsics;
 namespace Wetware.Wasm.Runtime.Simd;
 
 /// <summary>
-/// The second half of the vector loads: each widens, repeats or zero-extends the scalar that was loaded. They are not instructions
-/// themselves; the compiler refers to them by name.
+/// The second step of the vector loads that read only a scalar: each method widens the scalar's lanes, or pads it with zeros. The methods
+/// are not instructions themselves; the compiler refers to them by name.
 /// </summary>
 internal static class SimdLoad
 {
