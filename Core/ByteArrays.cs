@@ -6,8 +6,9 @@ namespace Wetware.Core;
 
 /// <summary>
 /// Lends byte arrays, and keeps returned ones for reuse. <see cref="ArrayPool{T}.Shared"/> keeps 32 arrays of each size for each processor.
-/// That is too much after a burst of large messages, and too little for a stream of small ones. So this pool limits the bytes instead.
-/// Safe for concurrent use.
+/// That is too much after a burst of large messages, and too little for a stream of small ones. So this pool limits the total bytes that it
+/// keeps, not the number of arrays. Small arrays (up to 16 KiB) are left to <c>SmallArrays</c>; the others are called large. Safe for
+/// concurrent use.
 /// </summary>
 internal static class ByteArrays
 {

@@ -66,7 +66,7 @@ public static class Crc32C
     /// <summary>The checksum of two concatenated sequences of bytes, computed from their separate checksums.</summary>
     /// <param name="first">The checksum of the first sequence.</param>
     /// <param name="second">The checksum of the second one.</param>
-    /// <param name="secondBytes">The length of the second one.</param>
+    /// <param name="secondBytes">The length of the second sequence, in bytes.</param>
     public static uint Combine(uint first, uint second, long secondBytes)
     {
         Invariant.Check(secondBytes >= 0);

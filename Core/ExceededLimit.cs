@@ -23,7 +23,9 @@ public readonly record struct ExceededLimit(string Name, long Value)
         init => (_text, _start) = (value, 0);
     }
 
-    /// <summary>Creates a limit from a constant or an option, with the name that it has in the caller's source code.</summary>
+    /// <summary>
+    /// Creates a limit that is named after the argument in the caller's source code: <c>Of(Limits.BytesMax)</c> has the name "BytesMax".
+    /// </summary>
     /// <param name="value">The constant or the option itself, whose name is taken.</param>
     /// <param name="expression">Filled in by the compiler.</param>
     public static ExceededLimit Of(long value, [CallerArgumentExpression(nameof(value))] string expression = "") =>

@@ -4,8 +4,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Core;
 
 /// <summary>
-/// Tells the pools whether the heap is near its limit, so that they then keep only a minimum of unused memory. It measures after each full
-/// garbage collection. Safe for concurrent use.
+/// Tells the pools of arrays and objects whether the heap is near its limit, so that they then keep only a minimum of unused memory. It
+/// measures after each full garbage collection. Safe for concurrent use.
 /// </summary>
 internal sealed class HeapRoom
 {
@@ -18,7 +18,7 @@ internal sealed class HeapRoom
     private readonly Action _trim;
     private volatile bool _isTight;
 
-    /// <param name="freeBytes">Returns by how much the heap can grow.</param>
+    /// <param name="freeBytes">Returns by how many bytes the heap can still grow.</param>
     /// <param name="trim">Called on the finalizer's thread when the heap has become tight.</param>
     public HeapRoom(Func<long> freeBytes, Action trim)
     {

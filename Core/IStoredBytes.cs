@@ -22,7 +22,7 @@ public interface IStoredBytes : IDisposable
     bool TryReadCached(long position, Span<byte> destination) => false;
 
     /// <summary>Reads like <see cref="Read"/>, but compares no checksum. For a caller that can verify a range by itself.</summary>
-    /// <returns>False if the bytes are missing, or their sector is unreadable. Then the destination has no meaning.</returns>
+    /// <returns>False if the bytes are missing, or their sector is unreadable. Then the destination's content is undefined.</returns>
     /// <exception cref="IOException">The read has failed for a reason that says nothing about the bytes, such as a permission.</exception>
     bool TryReadUnverified(long position, Span<byte> destination)
     {

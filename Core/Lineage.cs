@@ -61,7 +61,7 @@ public sealed class Lineage : IEquatable<Lineage>
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Id, Ids.Length, IsWritten);
 
-    /// <summary>An id as text: 16 hexadecimal digits.</summary>
+    /// <summary>A cluster id as text: 16 hexadecimal digits.</summary>
     public static string Text(ulong id) => id.ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>The id of the cluster as text.</summary>

@@ -7,6 +7,6 @@ internal readonly record struct LogPosition(ulong Segment, int Offset)
 {
     public bool IsKnown => Segment != 0;
 
-    /// <summary>The position of a later byte.</summary>
+    /// <summary>The position that is <c>bytes</c> further on in the same segment. An unknown position stays unknown.</summary>
     public LogPosition Plus(int bytes) => IsKnown ? new(Segment, Offset + bytes) : default;
 }

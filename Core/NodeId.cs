@@ -20,7 +20,8 @@ public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
         Value > uint.MaxValue ? NodeName.Format(Value >> (64 - NodeName.Bits)) : Value.ToString("x", CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// The whole id as sixteen hexadecimal digits. Unlike the short name, it differs between two data folders of the same node.
+    /// The whole id as sixteen hexadecimal digits. Unlike the short name, it changes when a node keeps its key but starts with a new data
+    /// folder.
     /// </summary>
     public string ToFullString() => Value.ToString("x16", CultureInfo.InvariantCulture);
 

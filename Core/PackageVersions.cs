@@ -54,7 +54,7 @@ internal static class PackageVersions
         }
     }
 
-    /// <summary>Says which packages to update; null if all have one version.</summary>
+    /// <summary>Returns a message that says which packages to update; null if all have the same version.</summary>
     public static string? Compare(IReadOnlyCollection<(string Name, string Version)> packages)
     {
         var newest = packages
@@ -72,7 +72,10 @@ internal static class PackageVersions
             : $"the application mixes releases of Wetware, whose packages must have one version: update {string.Join(", ", older)} to {newest}";
     }
 
-    /// <summary>Orders by numbers, and puts a release after its prereleases. Among those, alpha.10 comes after alpha.9.</summary>
+    /// <summary>
+    /// The sort key of a version. It orders by the numbers, and puts a release after its prereleases. Prereleases are ordered by their
+    /// length, so that alpha.10 comes after alpha.9.
+    /// </summary>
     private static (Version? Numbers, bool IsRelease, int Length) Precedence(string version)
     {
         var parts = version.Split('-', 2);
@@ -85,8 +88,8 @@ internal static class PackageVersions
         var context = AssemblyLoadContext.GetLoadContext(typeof(PackageVersions).Assembly) ?? AssemblyLoadContext.Default;
         var names = Names;
 
-        // Skip the loading in a bundled program such as ww, which has only one version by construction. Loading all packages would
-        // needlessly load ww's web server.
+        // Load no further packages in a bundled program such as ww (Wetware's command-line tool), whose assemblies all come from one build.
+        // Loading all packages would needlessly load ww's web server.
         if (context == AssemblyLoadContext.Default && !(AppContext.TryGetSwitch("Wetware.IsBundled", out var isBundled) && isBundled))
         {
             LoadReferenced(names);
@@ -132,7 +135,7 @@ internal static class PackageVersions
         }
     }
 
-    /// <summary>Caches the result. It is a separate class, so that the assemblies are read once, at the first check.</summary>
+    /// <summary>Caches the result of the check. It is a separate class, so that the assemblies are read once, at the first check.</summary>
     private static class Application
     {
         public static readonly string? Mismatch = Compare(Find());

@@ -11,7 +11,7 @@ public readonly record struct ServerId(ulong Value) : IComparable<ServerId>
 {
     private const int RandomBits = 30;
 
-    /// <summary>Creates the number of a run: the seconds since 1970, and then random bits.</summary>
+    /// <summary>Creates the id of a run. Its high bits are the start in seconds since 1970, and its low 30 bits are random.</summary>
     /// <param name="start">When the run started.</param>
     /// <param name="random">A random number.</param>
     public static ServerId Create(DateTimeOffset start, ulong random) =>

@@ -16,7 +16,8 @@ internal static class SmallArrays
     private const int Sizes = 11;
 
     /// <summary>
-    /// The maximum number of arrays of one size that the pool keeps. A busy connection has about as many calls in progress.
+    /// The maximum number of arrays of one size that the pool keeps. It is about the number of RPC calls that a busy connection has in
+    /// progress.
     /// </summary>
     private const int CountMax = 4096;
 

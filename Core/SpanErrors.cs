@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Wetware.Core;
 
-/// <summary>Marks spans and metrics as failed, with an <c>error.type</c> from a small set of words.</summary>
+/// <summary>Marks tracing spans and metrics as failed, with an <c>error.type</c> from a small set of words.</summary>
 internal static class SpanErrors
 {
     /// <summary>The <c>error.type</c> for an enum value: its name in snake case, such as <c>lease_lost</c>.</summary>

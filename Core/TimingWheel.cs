@@ -6,8 +6,8 @@ namespace Wetware.Core;
 /// <summary>
 /// Keeps a deadline for each of many small, non-negative integer ids, in hierarchical timing wheels (Varghese and Lauck 1987, scheme 7).
 /// Setting, moving, cancelling and expiring a deadline take constant time. Time is a tick count that the owner advances. When a deadline
-/// moves to a later time, the id stays in its slot until the earlier deadline. Invariant: every id is in at most one slot, and its slot is
-/// not later than its deadline.
+/// moves to a later time, the id stays in its old slot, and is moved only when the wheel reaches that slot. Invariant: every id is in at
+/// most one slot, and its slot is not later than its deadline.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TimingWheel
@@ -115,7 +115,10 @@ public sealed class TimingWheel
 
     private const int DueSlot = Levels * Slots;
 
-    /// <summary>Advances to the next occupied slot. Returns false when the time is <paramref name="now"/>.</summary>
+    /// <summary>
+    /// Advances the time to the next occupied slot, and empties it. If no such slot begins by <paramref name="now"/>, it advances the time
+    /// to <c>now</c> and returns false.
+    /// </summary>
     private bool Step(ulong now)
     {
         if (now <= _now)
@@ -190,7 +193,7 @@ public sealed class TimingWheel
             return;
         }
 
-        // The highest digit in which the deadline differs from the current time determines the level.
+        // The highest base-64 digit in which the deadline differs from the current time determines the level.
         var level = Math.Min((63 - BitOperations.LeadingZeroCount(link.Deadline ^ _now)) / SlotBits, Levels - 1);
         var shift = level * SlotBits;
         var ahead = Math.Min((link.Deadline >> shift) - (_now >> shift), Slots - 1);

@@ -5,8 +5,8 @@ namespace Wetware.Core;
 /// <summary>
 /// Limits a rate. The bucket fills with tokens at a constant rate, up to its capacity, and each unit (a frame, a byte) takes one. Over any
 /// interval, at most rate x interval + capacity tokens are granted; the interval includes its first and last tick of 100 ns. A caller that
-/// never pauses gets the full rate if the capacity covers at least one tick. The caller passes in the current time. If the time goes back,
-/// the bucket does not fill. Not safe for concurrent use. Invariant: the level is never above the capacity.
+/// never pauses gets the full rate if the capacity is at least the tokens that are added in one tick. The caller passes in the current
+/// time. If the time goes back, the bucket does not fill. Not safe for concurrent use. Invariant: the level is never above the capacity.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public struct TokenBucket
@@ -55,7 +55,7 @@ public struct TokenBucket
         return true;
     }
 
-    /// <summary>Takes tokens in advance if the bucket has too few. Later callers then wait longer.</summary>
+    /// <summary>Takes tokens, and borrows those that the bucket lacks. Later callers then wait longer.</summary>
     /// <param name="tokens">The number of tokens, from 1 to the capacity.</param>
     /// <param name="now">The current time.</param>
     /// <returns>How long the caller must wait before it continues.</returns>

@@ -42,7 +42,7 @@ public class WetwareException : Exception
 
     /// <summary>Makes the exception for something that exceeds a limit on size.</summary>
     /// <param name="what">What is too large, for the message: "a message's payload".</param>
-    /// <param name="actual">Its size.</param>
+    /// <param name="actual">Its size, in the unit of the limit.</param>
     /// <param name="limit">The limit.</param>
     public static WetwareException TooLarge(string what, long actual, ExceededLimit limit) =>
         new(FailureReason.TooLarge, LimitText.Exceeded(what, actual, limit)) { Limit = limit };

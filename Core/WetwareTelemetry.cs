@@ -25,7 +25,7 @@ public static class WetwareTelemetry
     /// <summary>Makes the instruments.</summary>
     internal static Meter Meter { get; } = new(Name, Version);
 
-    /// <summary>The bucket boundaries that the semantic conventions advise for durations in seconds.</summary>
+    /// <summary>The bucket boundaries that OpenTelemetry's semantic conventions advise for durations in seconds.</summary>
     internal static InstrumentAdvice<double> Seconds { get; } =
         new() { HistogramBucketBoundaries = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10] };
 

@@ -4,31 +4,34 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Membership;
 
 /// <summary>
-/// The limits of this project, each with its unit, its reason, and what happens when it is reached. A frame is a gossip packet, a heartbeat
-/// is a member's signed record of itself, and a view is a node's list of live members.
+/// The limits of peer discovery, gossip and the routing table, each with its unit, its reason, and what happens when it is reached. A frame
+/// is a gossip packet, a heartbeat is a member's signed record of itself, and a view is a node's list of live members.
 /// </summary>
 public static class Limits
 {
     /// <summary>
-    /// The longest signed heartbeat, in bytes. A profile with every label and address needs less than 7,000. Longer ones are dropped.
+    /// The longest signed heartbeat, in bytes. One with the maximum of labels and addresses needs less than 7,000. Longer ones are dropped.
     /// </summary>
     public const int HeartbeatBytesMax = 8 * 1024;
 
-    /// <summary>The longest message of a topic, in bytes: it travels in one frame. Publishing a longer one throws.</summary>
+    /// <summary>The longest pub/sub message, in bytes. A message must fit in one frame. Publishing a longer one throws.</summary>
     public const int MessageBytesMax = ProtocolLimits.TopicMessageBytesMax;
 
     /// <summary>The longest name of a topic, in bytes. Publishing to a longer one throws.</summary>
     public const int TopicBytesMax = 255;
 
     /// <summary>
-    /// How many messages a node remembers to detect duplicates. For older ones, it remembers only the highest number of each publisher.
+    /// How many pub/sub messages a node remembers to detect duplicates. For older ones, it remembers only the highest number of each
+    /// publisher.
     /// </summary>
     public const int SeenMessagesMax = 8 * 1024;
 
-    /// <summary>How many bytes of messages a node keeps, so that neighbours can request them. Then the oldest are deleted.</summary>
+    /// <summary>
+    /// How many bytes of pub/sub messages a node keeps, so that neighbours can request them. Beyond that, the oldest are deleted.
+    /// </summary>
     public const int SeenBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>How many messages can wait for the application. Then the oldest is dropped and counted.</summary>
+    /// <summary>How many received pub/sub messages can wait for the application. Beyond that, the oldest is dropped and counted.</summary>
     public const int UndeliveredMax = 4 * 1024;
 
     /// <summary>The longest host name in bytes, as in DNS. A heartbeat with a longer one is rejected.</summary>
@@ -44,7 +47,8 @@ public static class Limits
     public const int LabelsMax = 16;
 
     /// <summary>
-    /// The most addresses of one peer: a few interfaces, two families, a few transports. A heartbeat with more is rejected.
+    /// The most addresses of one peer: enough for a few interfaces, with IPv4 and IPv6, and a few transports. A heartbeat with more is
+    /// rejected.
     /// </summary>
     public const int AddressesMax = 16;
 
@@ -53,16 +57,22 @@ public static class Limits
     /// </summary>
     public const int RecordsMax = 1 << 21;
 
-    /// <summary>The default TTL of a heartbeat in milliseconds. A member that stops is forgotten after this time at the latest.</summary>
+    /// <summary>
+    /// The default TTL of a heartbeat in milliseconds. A node that receives no frame from anyone for a member's TTL removes that member
+    /// from its view.
+    /// </summary>
     public const uint TtlMsDefault = 10_000;
 
     /// <summary>The longest TTL of a heartbeat in milliseconds: an hour. Longer ones are reduced to it.</summary>
     public const uint TtlMsMax = 3_600_000;
 
-    /// <summary>The longest namespace, in bytes. A node with a longer one does not start.</summary>
+    /// <summary>The longest namespace (cluster name), in bytes. A node with a longer one does not start.</summary>
     public const int NamespaceBytesMax = 255;
 
-    /// <summary>The longest frame, in bytes: a page of a view. Everything else fits in a datagram. Longer frames are dropped.</summary>
+    /// <summary>
+    /// The longest frame, in bytes. It has room for a page of a view, which a joining node downloads page by page. Most other frames fit in
+    /// a datagram. Longer frames are dropped.
+    /// </summary>
     public const int FrameBytesMax = 64 * 1024;
 
     /// <summary>
@@ -76,19 +86,21 @@ public static class Limits
     public const int FrameItemsMax = 8 * 1024;
 
     /// <summary>
-    /// How many frames from unknown peers a node opens per second. Each costs a signature check and a key agreement, a third of a
-    /// millisecond. Further frames are dropped.
+    /// How many frames from unknown peers a node decrypts and verifies per second. Each costs a signature check and a key agreement, a
+    /// third of a millisecond. Further frames are dropped.
     /// </summary>
     public const int StrangersPerSecondMax = 200;
 
     /// <summary>
-    /// How many notices a node sends per second to processes whose record another process with the same key has replaced. Each notice costs
-    /// a connection. Beyond the limit, a process is notified when it sends again.
+    /// When two processes use the same key, the heartbeat of one replaces that of the other, and a node that sees this notifies the
+    /// replaced process. This is how many such notices a node sends per second. Each notice costs a connection. Beyond the limit, a process
+    /// is notified when it sends again.
     /// </summary>
     internal const int CorrectionsPerSecondMax = 1;
 
     /// <summary>
-    /// How many membership changes can wait for the application: more than a large cluster has in a minute. Then the oldest is dropped.
+    /// How many membership changes can wait for the application: more than a large cluster has in a minute. Beyond that, the oldest is
+    /// dropped.
     /// </summary>
     public const int ChangesMax = 16 * 1024;
 
@@ -119,24 +131,24 @@ public static class Limits
     /// </summary>
     public const int PeerFramesPerSecondMax = 1_000;
 
-    /// <inheritdoc cref="PeerFramesPerSecondMax"/>
+    /// <summary>How many frames a node accepts from one peer at once after a pause, before <c>PeerFramesPerSecondMax</c> applies.</summary>
     public const int PeerFramesBurst = 4_000;
 
     /// <summary>
-    /// How many secrets with other members a node keeps, about a hundred bytes each. When there are more, it deletes all of them and agrees
-    /// on new ones with the members that still send frames, which takes a third of a millisecond each.
+    /// How many shared secrets for encrypting frames a node keeps, about a hundred bytes each. When there are more, it deletes all of them
+    /// and agrees on new ones with the members that still send frames, which takes a third of a millisecond each.
     /// </summary>
     public const int SecurityAssociationsMax = 1 << 16;
 
     /// <summary>
-    /// The score of a peer starts at zero and falls with each offence. Below this value, the peer is sent only the ids of new records, and
-    /// must request their content.
+    /// The score of a peer starts at zero and falls with each offence. At or below this value, the peer is sent only the ids of new
+    /// records, and must request their content.
     /// </summary>
     public const double StandingLazy = -20;
 
     /// <summary>
-    /// Below this value, frames of the peer are dropped until its score is above <see cref="StandingLazy"/> again, which takes two
-    /// half-lives.
+    /// When a peer's score falls to this value, its frames are ignored, except for probes and their answers, until its score is above
+    /// <see cref="StandingLazy"/> again, which takes two half-lives.
     /// </summary>
     public const double StandingIgnored = -80;
 

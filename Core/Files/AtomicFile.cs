@@ -3,11 +3,11 @@ namespace Wetware.Core.Files;
 /// <summary>Replaces a file durably. After a crash or a failure, it has the old content or the new one, never a part.</summary>
 internal static class AtomicFile
 {
-    /// <summary>Writes <c>PATH.new</c>, syncs it, renames it, and syncs the folder.</summary>
+    /// <summary>Writes <c>PATH.new</c>, syncs it, renames it to <c>PATH</c>, and syncs the folder.</summary>
     /// <param name="path">The file. Its folder must exist.</param>
     /// <param name="write">Writes the content.</param>
     /// <param name="isPrivate">Whether only its owner can read it (mode 0600).</param>
-    /// <exception cref="IOException">The new content may not be on disk.</exception>
+    /// <exception cref="IOException">A step failed, so the new content might not be on disk.</exception>
     public static void Write(string path, Action<Stream> write, bool isPrivate = true)
     {
         var temporary = path + ".new";

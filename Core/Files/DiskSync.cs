@@ -5,8 +5,8 @@ namespace Wetware.Core.Files;
 
 /// <summary>
 /// Makes files and folders durable, and throws an <see cref="IOException"/> if the system reports a failure. The base library's calls
-/// ignore a failed fsync on Unix, and it has none for folders. After a failure, the system may have dropped the written data, so a second
-/// sync proves nothing: write the data again.
+/// ignore a failed fsync on Unix, and it has no call that syncs a folder. After a failure, the system may have dropped the written data, so
+/// a second sync proves nothing: write the data again.
 /// </summary>
 internal static unsafe partial class DiskSync
 {
@@ -38,7 +38,9 @@ internal static unsafe partial class DiskSync
     /// <param name="path">Its name in the message of a failure.</param>
     public static void Sync(SafeFileHandle file, string path) => Check(Flush(file, isDataOnly: false), path);
 
-    /// <summary>Syncs the data and the length of a file. On Linux, this omits its times, which would cost a journal write.</summary>
+    /// <summary>
+    /// Syncs the data and the length of a file. On Linux, this omits the file's timestamps, which would cost a journal write.
+    /// </summary>
     /// <param name="file">The file.</param>
     /// <param name="path">Its name in the message of a failure.</param>
     public static void SyncData(SafeFileHandle file, string path) => Check(Flush(file, isDataOnly: true), path);
@@ -181,7 +183,7 @@ internal static unsafe partial class DiskSync
 
     /// <summary>
     /// The sync functions, looked up in the whole process, so that a preloaded library can replace them. An import from "libc" would bypass
-    /// it.
+    /// such a library.
     /// </summary>
     private static class Exports
     {

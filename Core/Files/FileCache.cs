@@ -8,7 +8,10 @@ internal static partial class FileCache
     // POSIX_FADV_DONTNEED
     private const int DontNeed = 4;
 
-    /// <summary>Makes the next read of a file's synced bytes use the disk. It has an effect only on 64-bit Linux, and never fails.</summary>
+    /// <summary>
+    /// Drops a file's synced bytes from the page cache, so that the next read gets them from the disk. It has an effect only on 64-bit
+    /// Linux, and never fails.
+    /// </summary>
     public static void Evict(string path)
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)

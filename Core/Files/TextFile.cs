@@ -50,7 +50,9 @@ internal static class TextFile
         : $"{path}: {failure.Message}";
 
     /// <summary>Reads lines as they arrive, without their ends.</summary>
-    /// <exception cref="IOException">It cannot be read, is no text, or has a line above the limit. The message names the line.</exception>
+    /// <exception cref="IOException">
+    /// The stream cannot be read, is not text, or has a line above the limit. The message gives the line's number.
+    /// </exception>
     public static IEnumerable<string> Lines(Stream input, string name, int lineCharsMax)
     {
         var (decoder, text, buffer, number) = (new TextDecoder(name), new StringBuilder(), new byte[ReadBytes], 1L);

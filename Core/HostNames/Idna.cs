@@ -8,8 +8,9 @@ namespace Wetware.Core.HostNames;
 internal static class Idna
 {
     /// <summary>
-    /// The maximum length of a host and its port. Links to longer ones are ignored, because the DNS cannot hold them. The same limit
-    /// applies to an international domain before it is encoded, so that parsing an accepted host again always succeeds.
+    /// The maximum length of a host and its port, in characters. The crawler ignores links to longer hosts, because the DNS cannot hold
+    /// their names. The same limit applies to an international domain before it is encoded, so that parsing an accepted host again always
+    /// succeeds.
     /// </summary>
     internal const int AuthorityCharactersMax = 255 + 6;
 

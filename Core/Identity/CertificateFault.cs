@@ -27,9 +27,9 @@ public enum CertificateFault
     /// <summary>The certificate has no libp2p public-key extension, so it names no peer.</summary>
     NoPeerKey,
 
-    /// <summary>The peer key in the extension is malformed or of an unsupported kind.</summary>
+    /// <summary>The peer's identity key, which the libp2p extension holds, is malformed or of an unsupported kind.</summary>
     BadPeerKey,
 
-    /// <summary>The peer key in the extension did not sign the certificate's key.</summary>
+    /// <summary>The peer's identity key, which the libp2p extension holds, did not sign the certificate's own key.</summary>
     BadPeerSignature,
 }

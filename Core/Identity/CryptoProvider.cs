@@ -1,6 +1,8 @@
 namespace Wetware.Core.Identity;
 
-/// <summary>The implementation of keys on P-256, of key agreement and of TLS 1.3. Peers with different providers work together.</summary>
+/// <summary>
+/// Selects the library that implements keys on P-256, key agreement and TLS 1.3. Peers with different providers work together.
+/// </summary>
 public enum CryptoProvider
 {
     /// <summary>

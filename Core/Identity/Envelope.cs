@@ -28,14 +28,14 @@ public sealed class Envelope
         _payload = payload;
     }
 
-    /// <summary>The key that signed the payload.</summary>
+    /// <summary>The public key that signed the payload. The caller must check whether it trusts this key.</summary>
     public PublicKey Signer { get; }
 
     /// <summary>The signed payload.</summary>
     public ReadOnlyMemory<byte> Payload => _payload;
 
     /// <summary>Signs a payload and returns the envelope's bytes.</summary>
-    /// <param name="key">The key that signs.</param>
+    /// <param name="key">The private key that signs.</param>
     /// <param name="domain">The purpose of the payload. Both sides know it, and the envelope does not contain it.</param>
     /// <param name="payloadType">The type of the payload.</param>
     /// <param name="payload">The payload.</param>
@@ -112,7 +112,10 @@ public sealed class Envelope
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Separates an envelope from the appended data, which is empty if there is none.</summary>
+    /// <summary>
+    /// Returns the envelope without the data that <c>Attach</c> has appended. <c>companion</c> receives that data; it is empty if there is
+    /// none.
+    /// </summary>
     public static ReadOnlySpan<byte> Detach(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> companion)
     {
         companion = default;

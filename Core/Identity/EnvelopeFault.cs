@@ -12,7 +12,7 @@ public enum EnvelopeFault
     /// <summary>The bytes are not an envelope.</summary>
     Malformed,
 
-    /// <summary>The key is malformed.</summary>
+    /// <summary>The signer's public key is malformed.</summary>
     BadKey,
 
     /// <summary>The payload has another type than the one expected.</summary>

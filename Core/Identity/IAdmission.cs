@@ -1,8 +1,8 @@
 namespace Wetware.Core.Identity;
 
 /// <summary>
-/// Decides which peers belong to a cluster. It is called for gossip, topics, discovery, TLS, Raft and logins, in some cases for every
-/// frame, so it must be fast. Safe for concurrent use.
+/// Decides which peers belong to a cluster. A node checks its peers with it in gossip, publish-subscribe topics, discovery, TLS, Raft and
+/// logins. In some cases it does so for every received frame, so the check must be fast. Safe for concurrent use.
 /// </summary>
 public interface IAdmission
 {

@@ -16,10 +16,13 @@ public sealed class MembershipCertificate
     /// <summary>The role of operators, who have all rights, whatever the access policy says.</summary>
     public const string AdminRole = "admin";
 
-    /// <summary>The longest certificate in bytes. It must fit into a record of the gossip protocol. Longer ones are rejected.</summary>
+    /// <summary>
+    /// The longest certificate in bytes. A certificate must fit into the record in which a node announces itself by gossip. Longer ones are
+    /// rejected.
+    /// </summary>
     public const int BytesMax = 1024;
 
-    /// <summary>The maximum number of roles of a peer. Certificates with more are rejected.</summary>
+    /// <summary>The maximum number of roles of a peer. <c>Issue</c> refuses more, and parsing ignores any further roles.</summary>
     public const int RolesMax = 16;
 
     private const int PeerField = 1;
@@ -54,7 +57,7 @@ public sealed class MembershipCertificate
     private static ReadOnlySpan<byte> SuccessionType => [0x1f, 0x06];
 
     /// <summary>Signs a certificate.</summary>
-    /// <param name="authority">The cluster's authority.</param>
+    /// <param name="authority">The private key of the cluster's authority.</param>
     /// <param name="ns">The cluster's name.</param>
     /// <param name="peer">The peer that the certificate is for.</param>
     /// <param name="end">The end of its validity, rounded down to seconds.</param>
@@ -115,7 +118,9 @@ public sealed class MembershipCertificate
         return Envelope.TrySplit(bytes, out var key, out _, out _, out _) && TryOpen(bytes, ns, PeerId.FromPublicKey(key), out certificate);
     }
 
-    /// <summary>Signs a permanent revocation of a peer, which applies in spite of all its certificates.</summary>
+    /// <summary>
+    /// Signs a revocation: a statement that excludes a peer from the cluster for ever, even if it has a valid certificate.
+    /// </summary>
     public static byte[] Revoke(PeerKey authority, string ns, PeerId peer) =>
         Envelope.Seal(authority, RevocationDomain + ns, RevocationType, peer.Bytes);
 
@@ -132,9 +137,9 @@ public sealed class MembershipCertificate
     /// Signs a succession: a statement that another key is an authority of the cluster too. Both keys sign it, so that a node that trusts
     /// either one can verify the other.
     /// </summary>
-    /// <param name="authority">The key of the current authority.</param>
+    /// <param name="authority">The private key of the current authority.</param>
     /// <param name="ns">The cluster's name.</param>
-    /// <param name="next">The new key.</param>
+    /// <param name="next">The private key of the new authority.</param>
     public static byte[] Succeed(PeerKey authority, string ns, PeerKey next)
     {
         ArgumentNullException.ThrowIfNull(authority);
@@ -168,7 +173,10 @@ public sealed class MembershipCertificate
         return isMutual;
     }
 
-    /// <summary>Returns the peer that claims to have signed a statement, without verifying it; none if it is malformed.</summary>
+    /// <summary>
+    /// Returns the peer that a certificate, revocation or succession names as its signer, without verifying the signature. Returns
+    /// <c>PeerId.None</c> if the statement is malformed.
+    /// </summary>
     public static PeerId SignerOf(ReadOnlySpan<byte> statement) =>
         Envelope.TrySplit(statement, out var key, out _, out _, out _) ? PeerId.FromPublicKey(key) : PeerId.None;
 

@@ -3,8 +3,9 @@ using System.Security.Cryptography;
 namespace Wetware.Core.Identity;
 
 /// <summary>
-/// What the providers of P-256 share. A public key has one accepted form: a SubjectPublicKeyInfo with a named curve and an uncompressed
-/// point (RFC 5480). The header of this form is constant, so no other input reaches a provider's parser.
+/// The code for the curve P-256 that both providers (the system's library and BouncyCastle) use. A public key has one accepted form: a
+/// SubjectPublicKeyInfo with a named curve and an uncompressed point (RFC 5480). The header of this form is constant, so no other input
+/// reaches a provider's parser.
 /// </summary>
 internal static class P256
 {
@@ -13,7 +14,7 @@ internal static class P256
 
     internal const int CoordinateBytes = 32;
 
-    /// <summary>The longest signature in DER.</summary>
+    /// <summary>The longest signature in DER, in bytes.</summary>
     internal const int SignatureBytesMax = 72;
 
     /// <summary>The byte before the two coordinates of a point (SEC 1).</summary>
@@ -50,7 +51,9 @@ internal static class P256
             0x04,
         ];
 
-    /// <summary>Returns the point of a SubjectPublicKeyInfo, or false if it has another form. The point may be off the curve.</summary>
+    /// <summary>
+    /// Returns the point of a SubjectPublicKeyInfo, or false if it has another form. It does not check that the point is on the curve.
+    /// </summary>
     internal static bool TryParse(ReadOnlySpan<byte> info, out ReadOnlySpan<byte> point)
     {
         var isValid = info.Length == Head.Length + (2 * CoordinateBytes) && info.StartsWith(Head);

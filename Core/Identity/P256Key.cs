@@ -12,7 +12,7 @@ internal abstract class P256Key : IDisposable
     /// <summary>The private scalar, big-endian.</summary>
     public abstract byte[] ExportScalar();
 
-    /// <summary>Makes a copy for another owner.</summary>
+    /// <summary>Makes a copy that is disposed of independently.</summary>
     public abstract P256Key Copy();
 
     /// <summary>Signs the SHA-256 of a message with ECDSA, in DER.</summary>

@@ -39,7 +39,9 @@ internal static class P256Pem
         );
     }
 
-    /// <summary>Returns the private number, and the point if the text has it uncompressed. Blocks that are no keys are skipped.</summary>
+    /// <summary>
+    /// Returns the private scalar, and the public point if the text has it uncompressed. PEM blocks that are not keys are skipped.
+    /// </summary>
     /// <exception cref="FormatException">The text is not one unencrypted private key on P-256.</exception>
     internal static (byte[] Scalar, byte[]? Point) Read(string pem)
     {

@@ -8,8 +8,9 @@ using System.Text;
 namespace Wetware.Core.Identity;
 
 /// <summary>
-/// A TLS certificate that names its peer, as libp2p specifies (specs/tls). It is self-signed with its own key. An extension contains the
-/// peer's public key, and that key's signature of the certificate's key. No authority is involved.
+/// A TLS certificate that names its peer, as libp2p specifies (specs/tls). The certificate has a key of its own, with which it is
+/// self-signed. An extension contains the peer's public identity key, and the identity key's signature of the certificate's key. No
+/// authority is involved.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PeerCertificate
@@ -18,17 +19,17 @@ public static class PeerCertificate
     public const string ExtensionOid = "1.3.6.1.4.1.53594.1.1";
 
     /// <summary>
-    /// The extension with the peer's membership certificate. It is not critical, so other implementations ignore it. The identifier is a
-    /// UUID, which needs no registration.
+    /// The extension with the peer's membership certificate. It is not critical, so other implementations ignore it. Its object identifier
+    /// is made from a UUID, which needs no registration.
     /// </summary>
     private const string MembershipOid = "2.25.155843029613408352497211680137458931072";
 
     private const string SignaturePrefix = "libp2p-tls-handshake:";
 
     /// <summary>Makes a certificate for the system's TLS with a new private key, which exists in memory only, except on Windows.</summary>
-    /// <param name="key">The peer's key.</param>
-    /// <param name="notBefore">The start of its validity.</param>
-    /// <param name="notAfter">The end of its validity.</param>
+    /// <param name="key">The peer's identity key, which signs the new key.</param>
+    /// <param name="notBefore">The start of the certificate's validity.</param>
+    /// <param name="notAfter">The end of the certificate's validity.</param>
     public static X509Certificate2 Create(PeerKey key, DateTimeOffset notBefore, DateTimeOffset notAfter)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -61,7 +62,7 @@ public static class PeerCertificate
     /// <summary>Verifies a certificate and returns its peer, or false and the reason if it is invalid.</summary>
     /// <param name="der">The certificate in DER. It may come from an untrusted source.</param>
     /// <param name="now">The time at which it must be valid.</param>
-    /// <param name="peer">The peer's key.</param>
+    /// <param name="peer">The public identity key of the peer that the certificate names.</param>
     /// <param name="fault">Why the certificate was rejected.</param>
     public static bool TryVerify(
         ReadOnlySpan<byte> der,
@@ -86,8 +87,8 @@ public static class PeerCertificate
         };
 
     /// <summary>Makes a certificate in DER.</summary>
-    /// <param name="key">The peer's key.</param>
-    /// <param name="own">The certificate's key.</param>
+    /// <param name="key">The peer's identity key, which signs the certificate's key.</param>
+    /// <param name="own">The certificate's own key.</param>
     /// <param name="notBefore">The start of its validity.</param>
     /// <param name="notAfter">The end of its validity.</param>
     internal static byte[] Encode(PeerKey key, P256Key own, DateTimeOffset notBefore, DateTimeOffset notAfter)

@@ -10,7 +10,7 @@ public sealed class PeerKey : IDisposable
     /// </summary>
     private readonly P256Key _key;
 
-    /// <summary>The Ed25519 key; null for ECDSA.</summary>
+    /// <summary>The seed (the private key) of an Ed25519 peer; null for an ECDSA peer.</summary>
     private readonly byte[]? _seed;
     private readonly Membership _membership;
 
@@ -58,7 +58,7 @@ public sealed class PeerKey : IDisposable
     public static PeerKey FromPem(string pem) => FromPem(pem, default);
 
     /// <summary>Parses a key from PEM text, and adds its membership certificate.</summary>
-    /// <param name="pem">The key.</param>
+    /// <param name="pem">The private key as PEM text.</param>
     /// <param name="certificate">See <see cref="Certificate"/>.</param>
     /// <exception cref="FormatException">The text is not an unencrypted P-256 or Ed25519 private key.</exception>
     public static PeerKey FromPem(string pem, ReadOnlyMemory<byte> certificate) => FromPem(pem, certificate, CryptoProvider.Auto);
@@ -66,7 +66,7 @@ public sealed class PeerKey : IDisposable
     /// <summary>Makes a copy for another thread. The caller must dispose it.</summary>
     public PeerKey Copy() => new(_key.Copy(), _seed, _membership);
 
-    /// <summary>The key as PKCS#8 PEM text. Keep it secret: its owner can act as this peer.</summary>
+    /// <summary>The key as PKCS#8 PEM text. Keep it secret: anyone who has it can act as this peer.</summary>
     public string ToPem() => _seed is null ? P256Pem.Write(_key) : Ed25519Pem.Write(_seed);
 
     /// <summary>
@@ -80,7 +80,7 @@ public sealed class PeerKey : IDisposable
     }
 
     /// <summary>Computes the secret shared with the owner of a <see cref="SessionKey"/>; null if that is not a valid key.</summary>
-    /// <param name="session">The public session key.</param>
+    /// <param name="session">The public half of the other party's session key.</param>
     /// <param name="purpose">The purpose of the secret. Each purpose has an independent secret.</param>
     public byte[]? Agree(ReadOnlySpan<byte> session, ReadOnlySpan<byte> purpose) => P256.Agree(_key, session, purpose);
 

@@ -3,8 +3,9 @@ using System.ComponentModel;
 namespace Wetware.Core.Identity;
 
 /// <summary>
-/// An ephemeral key pair on P-256 for key agreement, which exists only in memory. It gives forward secrecy: once it is disposed, data
-/// encrypted with its secrets cannot be decrypted, even with the peer's identity key. Not safe for concurrent use.
+/// An ephemeral key pair on P-256 for key agreement, which exists only in memory. It gives forward secrecy: once two session keys are
+/// disposed of, the secrets that they shared cannot be computed again, even with the identity keys of their owners. Not safe for concurrent
+/// use.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SessionKey : IDisposable
@@ -28,7 +29,7 @@ public sealed class SessionKey : IDisposable
     public byte[] Public { get; }
 
     /// <summary>Computes the secret shared with the owner of another session key; null if that is not a valid key.</summary>
-    /// <param name="other">The other public key.</param>
+    /// <param name="other">The public half of the other session key.</param>
     /// <param name="purpose">The purpose of the secret. Each purpose has an independent secret.</param>
     public byte[]? Agree(ReadOnlySpan<byte> other, ReadOnlySpan<byte> purpose) => P256.Agree(_key, other, purpose);
 

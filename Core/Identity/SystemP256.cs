@@ -63,7 +63,7 @@ internal sealed class SystemP256 : P256Provider
             Q = new ECPoint { X = point[..P256.CoordinateBytes].ToArray(), Y = point[P256.CoordinateBytes..].ToArray() },
         };
 
-    /// <param name="key">The system's key, which this object disposes of. Only an ECDSA key can sign.</param>
+    /// <param name="key">The base library's ECDSA or ECDH key, which this object disposes of. Only an ECDSA key can sign.</param>
     internal sealed class Key(ECAlgorithm key) : P256Key
     {
         public override P256Provider Provider => Instance;

@@ -36,7 +36,7 @@ public readonly struct Cid : IEquatable<Cid>
     /// <summary>Whether the content is a dag-pb block, which links to others, and not raw bytes.</summary>
     public bool IsTree => Span is [_, TreeCodec, ..];
 
-    /// <summary>The id of some content.</summary>
+    /// <summary>Computes the id of the given content.</summary>
     /// <param name="content">The content.</param>
     /// <param name="hash">The hash function.</param>
     /// <param name="isTree">Whether the content is a dag-pb block.</param>
@@ -54,7 +54,7 @@ public readonly struct Cid : IEquatable<Cid>
             },
         ]);
 
-    /// <summary>Whether this is the id of some content.</summary>
+    /// <summary>Whether this is the id of the given content.</summary>
     public bool Identifies(ReadOnlySpan<byte> content) => Span is [_, _, var hash, ..] && this == Of(content, (ContentHash)hash, IsTree);
 
     /// <summary>Parses the binary form. Returns false for another version, codec or hash function.</summary>

@@ -24,8 +24,8 @@ public sealed class Multiaddr : IEquatable<Multiaddr>
     public Enumerator GetEnumerator() => new(_bytes);
 
     /// <summary>
-    /// Parses the binary form. Returns false if it is empty, malformed or too long, or contains an unknown protocol. If the address is part
-    /// of a packet, drop the address and keep the packet.
+    /// Parses the binary form. Returns false if it is empty, malformed or too long, or contains an unknown protocol. A caller that finds
+    /// such an address in a received packet should skip only the address, not the whole packet.
     /// </summary>
     public static bool TryFromBytes(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out Multiaddr? address)
     {
@@ -155,8 +155,8 @@ public sealed class Multiaddr : IEquatable<Multiaddr>
     }
 
     /// <summary>Splits an address that leads through a relay, such as <c>/ip4/10.0.0.1/tcp/9000/p2p/Qm…/p2p-circuit/p2p/Qm…</c>.</summary>
-    /// <param name="relay">The address of the relay: everything before the circuit.</param>
-    /// <returns>Whether it is such an address.</returns>
+    /// <param name="relay">The address of the relay: everything before <c>/p2p-circuit</c>.</param>
+    /// <returns>Whether this address leads through a relay.</returns>
     public bool TrySplitCircuit([NotNullWhen(true)] out Multiaddr? relay)
     {
         relay = null;

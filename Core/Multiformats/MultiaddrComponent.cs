@@ -48,7 +48,7 @@ public readonly ref struct MultiaddrComponent
             _ => Encoding.UTF8.GetString(Value),
         };
 
-    /// <summary>Whether a value from outside is valid for its protocol.</summary>
+    /// <summary>Whether an untrusted binary value is valid for its protocol.</summary>
     internal static bool IsValid(MultiaddrProtocol protocol, ReadOnlySpan<byte> value) =>
         protocol.Code switch
         {

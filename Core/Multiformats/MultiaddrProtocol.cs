@@ -6,7 +6,7 @@ namespace Wetware.Core.Multiformats;
 /// <param name="ValueBytes">The length of its value in bytes, or <see cref="Prefixed"/>.</param>
 public sealed record MultiaddrProtocol(int Code, string Name, int ValueBytes)
 {
-    /// <summary>The value has a length prefix.</summary>
+    /// <summary>The <c>ValueBytes</c> of a protocol whose values vary in length, and so have a length prefix.</summary>
     public const int Prefixed = -1;
 
     /// <summary>An IPv4 address.</summary>

@@ -22,7 +22,9 @@ internal static class AddressText
 
     /// <summary>Reads an address, or says what is wrong with it.</summary>
     /// <param name="text">The text from the user.</param>
-    /// <param name="noHost">What <c>:port</c> stands for: all interfaces for a listener, and loopback for a client.</param>
+    /// <param name="noHost">
+    /// The address to use if the text has no host, as in <c>:port</c>: all interfaces for a listener, and loopback for a client.
+    /// </param>
     /// <param name="address">The address.</param>
     /// <param name="error">The error in one line.</param>
     public static bool TryParse(
@@ -71,7 +73,7 @@ internal static class AddressText
     /// <summary>Splits <c>host:port</c>, of which either part can be missing. A port alone means localhost.</summary>
     /// <param name="text">The text from the user.</param>
     /// <param name="host">An IP address without brackets, or a name; empty for <c>:port</c>.</param>
-    /// <param name="port">Null if there is none.</param>
+    /// <param name="port">The port; null if the text has none.</param>
     public static bool TrySplit(string text, out string host, out ushort? port)
     {
         var colon = text.LastIndexOf(':');

@@ -12,14 +12,14 @@ internal static class DateText
     private const string ADate = "a date such as 2026-12-24T18:00Z";
     private const string AMoment = ADate + ", or an age such as 5m";
 
-    /// <summary>The end of the year 9999.</summary>
+    /// <summary>The Unix time of the last second of the year 9999, which is the latest that .NET can represent.</summary>
     private const long UnixSecondsMax = 253_402_300_799;
 
     private static readonly SearchValues<char> s_dayCharacters = SearchValues.Create("0123456789./- ");
 
     private static readonly string[] s_compact = ["yyyyMMdd'T'HHmmssK", "yyyyMMdd'T'HHmmK"];
 
-    /// <summary>Reads a date with its year, so that a time of day or a duration is not taken for one.</summary>
+    /// <summary>Reads a date. The text must include the year, so that a time of day or a duration is not mistaken for a date.</summary>
     /// <param name="text">The text from the user.</param>
     /// <param name="zone">The zone of a date that names none: <c>AssumeLocal</c> or <c>AssumeUniversal</c>.</param>
     /// <exception cref="ValueException">The text is no date, or can mean several.</exception>
@@ -82,7 +82,8 @@ internal static class DateText
             return found;
         }
 
-        // Without its weekday and time, a date that has no name of a month and does not start with its year can be read in several orders.
+        // Set the weekday and the time aside. If the rest is numeric and does not start with its year, as in 01/02/2026, try each order of
+        // day, month and year. Accept it only if exactly one date results.
         var words = date.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
         words = words is [['M', 'O', 'N', ..] or ['T', 'U' or 'H', ..] or ['W', 'E', ..] or ['F', 'R', ..] or ['S', 'A' or 'U', ..], ..]
             ? words[1..]

@@ -132,7 +132,7 @@ internal static class DurationText
             : throw new ValueException(Expected, text);
     }
 
-    /// <returns>Zero for an unknown unit.</returns>
+    /// <returns>The length of the unit in ticks; zero for an unknown unit.</returns>
     private static long TicksOf(string unit) =>
         unit switch
         {

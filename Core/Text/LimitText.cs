@@ -36,7 +36,8 @@ internal static class LimitText
         : Number(limit.Value);
 
     /// <summary>
-    /// Removes the internal name of a limit, as in "KeyNameBytesMax = 1024", from the message of a node of release 0.2.0 or earlier.
+    /// Rewords an error message from a node of release 0.2.0 or earlier, which shows the internal name of a limit: "KeyNameBytesMax = 1024"
+    /// becomes "the limit of 1,024 bytes".
     /// </summary>
     public static string WithoutName(string message, ExceededLimit limit) =>
         message.Replace(limit.ToString(), $"the limit of {Amount(limit)}", StringComparison.Ordinal);

@@ -57,7 +57,7 @@ internal readonly record struct Quantity(string Number, string Unit)
     }
 
     /// <summary>The number times the factor of its unit.</summary>
-    /// <param name="factor">Above zero.</param>
+    /// <param name="factor">The factor of the unit, such as 1,024 for KiB; above zero.</param>
     /// <param name="isIndivisible">
     /// Whether the unit allows no fractions, as for bytes, so that the comma in "1,500" can only be a thousands separator.
     /// </param>
@@ -83,7 +83,7 @@ internal readonly record struct Quantity(string Number, string Unit)
         return null;
     }
 
-    /// <summary>The number without separators of thousands; null if they are misplaced or can be a decimal comma.</summary>
+    /// <summary>The number without separators of thousands; null if they are misplaced, or if a comma might be a decimal mark.</summary>
     /// <inheritdoc cref="Times"/>
     public string? Digits(bool isIndivisible, out string? advice)
     {

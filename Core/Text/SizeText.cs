@@ -62,7 +62,7 @@ internal static class SizeText
         return bytes.ToString("0", CultureInfo.InvariantCulture) + (power == 0 ? "" : Prefixes[power - 1] + "iB");
     }
 
-    /// <returns>Zero for an unknown unit.</returns>
+    /// <returns>The number of bytes in the unit; zero for an unknown unit.</returns>
     private static decimal FactorOf(string unit)
     {
         if (unit is "" or "B" or "BYTE" or "BYTES")

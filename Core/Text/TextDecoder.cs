@@ -7,7 +7,7 @@ namespace Wetware.Core.Text;
 
 /// <summary>
 /// Decodes a text piece by piece, in UTF-8, UTF-16 or UTF-32, and turns each line end into LF. The first bytes tell the encoding: a byte
-/// order mark, or the zeros of a first character in ASCII.
+/// order mark, or else the zero bytes with which UTF-16 and UTF-32 pad an ASCII character at the start.
 /// </summary>
 /// <param name="name">The name of the text, for messages.</param>
 internal sealed class TextDecoder(string name)
@@ -34,7 +34,9 @@ internal sealed class TextDecoder(string name)
         return text.ToString();
     }
 
-    /// <summary>Appends the characters that are complete.</summary>
+    /// <summary>
+    /// Decodes the next piece and appends it to <c>text</c>. An incomplete character at its end is kept for the next call.
+    /// </summary>
     /// <exception cref="IOException">The bytes are no text. The message names the line.</exception>
     public void Decode(ReadOnlySpan<byte> bytes, bool isLast, StringBuilder text)
     {

@@ -5,7 +5,7 @@ namespace Wetware.Core.Text;
 /// </summary>
 /// <param name="expected">The expected kind of value with an example, such as "a size such as 64MiB".</param>
 /// <param name="text">The text from the user.</param>
-/// <param name="advice">What to write instead, if the text shows the intention.</param>
+/// <param name="advice">What the user should write instead; null unless the text shows what was meant.</param>
 internal sealed class ValueException(string expected, string text, string? advice = null)
     : FormatException($"must be {expected}, not '{text}'{(advice is null ? "" : "; " + advice)}")
 {

@@ -2,7 +2,7 @@ namespace Wetware.Core.Threading;
 
 /// <summary>
 /// Groups concurrent requests into batches, in the order of their arrival. No timer is involved: a request starts at once if the limit on
-/// batches in flight allows, and otherwise shares a later batch with all that wait. Safe for concurrent use.
+/// batches in flight allows, and otherwise shares a later batch with the other waiting requests. Safe for concurrent use.
 /// </summary>
 /// <param name="isOrdered">Whether a batch may start only after StartAsync has completed for the previous batch.</param>
 internal abstract class Batcher<T>(bool isOrdered = false)
@@ -12,7 +12,9 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     private int _inFlight;
     private bool _isStarting;
 
-    /// <summary>The number of requests that wait for a batch. For <see cref="AllowsBatch"/>.</summary>
+    /// <summary>
+    /// The number of requests that wait for a batch. It is meant for <see cref="AllowsBatch"/>, which runs under the lock.
+    /// </summary>
     protected int Waiting => _waiting.Count;
 
     /// <summary>The total size of the waiting requests, by <see cref="SizeOf"/>.</summary>
@@ -35,7 +37,10 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// <summary>Reports the end of a batch, and starts the next one. Must be called once for each batch.</summary>
     protected void Complete() => Dispatch(Take(hasCompleted: true, hasStarted: false));
 
-    /// <summary>Starts a batch if <see cref="AllowsBatch"/> allows it. Call it when something that held the requests back has ended.</summary>
+    /// <summary>
+    /// Starts a batch if <see cref="AllowsBatch"/> allows it. Call it when a condition for which <c>AllowsBatch</c> returned false has
+    /// changed.
+    /// </summary>
     protected void Reconsider() => Dispatch(Take(hasCompleted: false, hasStarted: false));
 
     /// <summary>Returns a batch's list to the pool. Call it when the list is no longer used.</summary>
@@ -47,7 +52,7 @@ internal abstract class Batcher<T>(bool isOrdered = false)
 
     /// <summary>Decides whether the waiting requests start a batch now. Runs under the lock.</summary>
     /// <param name="inFlight">The number of batches in flight.</param>
-    /// <param name="hasCompleted">Whether one has just ended.</param>
+    /// <param name="hasCompleted">Whether a batch has just ended.</param>
     protected abstract bool AllowsBatch(int inFlight, bool hasCompleted);
 
     /// <summary>Decides whether a batch has room for the next request. Runs under the lock.</summary>

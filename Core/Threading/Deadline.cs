@@ -20,8 +20,8 @@ internal readonly struct Deadline : IDisposable
     }
 
     /// <summary>
-    /// The token. After disposal, its source is reused unless it was canceled. So work that outlives the deadline may keep using the token
-    /// only if it was canceled.
+    /// The token. After this struct is disposed of, the token's source is reused, unless it was canceled. So work that continues after the
+    /// disposal may keep the token only if the token was canceled.
     /// </summary>
     public CancellationToken Token => _source.Token;
 

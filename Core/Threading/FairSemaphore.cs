@@ -2,12 +2,14 @@ namespace Wetware.Core.Threading;
 
 /// <summary>
 /// A weighted semaphore that is fair between keys, such as accounts. The waiters of one key are served in order, and the keys round-robin,
-/// however many waiters each has. A caller is admitted while the weight in use is below the capacity, so the last one may exceed it, and a
-/// heavy one never starves. Safe for concurrent use. Invariant: a caller waits only while the capacity is used up or its key has the most
-/// holders allowed.
+/// however many waiters each has. A caller is admitted while the weight in use is below the capacity, whatever its own weight. So the
+/// caller that was admitted last can take the total above the capacity, and a heavy caller never starves. Safe for concurrent use.
+/// Invariant: a caller waits only while the capacity is used up or its key has the most holders allowed.
 /// </summary>
-/// <param name="capacity">The weight in use at which callers wait.</param>
-/// <param name="holdersPerKey">The number of holders with one key at which further callers with that key wait.</param>
+/// <param name="capacity">Callers wait while the total weight in use is at least this.</param>
+/// <param name="holdersPerKey">
+/// The maximum number of callers with one key that hold the semaphore at once. Further callers with that key wait.
+/// </param>
 internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
     where TKey : notnull
 {
@@ -33,7 +35,7 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
         }
     }
 
-    /// <summary>Completes at once if there is room. Unless it is canceled, the caller must release the same weight.</summary>
+    /// <summary>Waits until the caller is admitted. Unless the wait is canceled, the caller must later release the same weight.</summary>
     public async Task AcquireAsync(TKey key, long weight, CancellationToken cancellationToken)
     {
         LinkedListNode<Waiter> waiter;

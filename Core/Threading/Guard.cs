@@ -28,7 +28,7 @@ internal sealed class Guard(Action<Exception> fail)
     public static Guard Unowned { get; } = new(Report);
 
     /// <summary>
-    /// Reports an exception that no caller can receive. While nothing listens, it goes to standard error and to
+    /// Reports an exception that no caller can receive. If <c>Reported</c> has no handler, the exception goes to standard error and to
     /// <see cref="TaskScheduler.UnobservedTaskException"/>, which does not end the process.
     /// </summary>
     public static void Report(Exception failure)

@@ -12,7 +12,7 @@ internal sealed class ObjectPool<T>(int countMax)
 {
     private const int OwnMax = 32;
 
-    /// <summary>The maximum number of shared objects that are kept while the heap is near its limit.</summary>
+    /// <summary>While the heap is near its limit, the shared pool does not grow beyond this number of objects.</summary>
     private const int TightCountMax = 512;
 
     [ThreadStatic]
@@ -89,7 +89,8 @@ internal sealed class ObjectPool<T>(int countMax)
     }
 
     /// <summary>
-    /// Wraps a pooled object in a struct. Each store into an array of references would check the object's type, which costs a memory read.
+    /// Wraps a pooled object in a struct. Without the wrapper, each store into the array would check the object's type (array covariance),
+    /// which costs a memory read.
     /// </summary>
     private readonly record struct Slot(T? Item);
 

@@ -5,8 +5,8 @@ namespace Wetware.Core.Threading;
 
 /// <summary>
 /// Builds an async method that allocates nothing: name it in an <see cref="AsyncMethodBuilderAttribute"/>, and await its task once.
-/// <see cref="PoolingAsyncValueTaskMethodBuilder{T}"/> keeps one state for each thread and processor, which is too few for hundreds of
-/// calls in progress, and for calls that end on another thread than they begin on.
+/// <see cref="PoolingAsyncValueTaskMethodBuilder{T}"/> caches only one state machine object for each thread and each processor, which is
+/// too few for hundreds of calls in progress, and for calls that end on another thread than they begin on.
 /// </summary>
 [SuppressMessage("Performance", "CA1822", Justification = "The compiler calls these methods on an instance.")]
 internal struct PooledTaskBuilder<T>

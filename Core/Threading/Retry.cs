@@ -17,7 +17,7 @@ internal sealed class Retry(TimeSpan delay, TimeProvider? time = null)
     /// <summary>Whether each delay varies at random by up to half, so that callers that failed together do not retry together.</summary>
     public bool HasJitter { get; init; } = true;
 
-    /// <summary>The time from <see cref="Started"/> to the deadline. By default, there is none.</summary>
+    /// <summary>The time from <see cref="Started"/> to the deadline. By default, there is no deadline.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.MaxValue;
 
     /// <summary>
@@ -44,7 +44,9 @@ internal sealed class Retry(TimeSpan delay, TimeProvider? time = null)
     /// <summary>Waits for the next attempt, whatever the deadline.</summary>
     public Task DelayAsync(CancellationToken cancellationToken) => Task.Delay(NextDelay(), _time, cancellationToken);
 
-    /// <summary>Counts a failure and returns its delay, for a caller that must know it before it waits.</summary>
+    /// <summary>
+    /// Returns the delay before the next attempt, and advances the backoff. It is for a caller that does the waiting itself.
+    /// </summary>
     public TimeSpan NextDelay()
     {
         var current = _next ?? delay;

@@ -2,7 +2,7 @@ namespace Wetware.Core.Threading;
 
 /// <summary>A <see cref="TokenBucket"/> with a clock. It starts full. Safe for concurrent use.</summary>
 /// <param name="tokensPerSecond">The rate.</param>
-/// <param name="burst">The tokens that are available at once after a pause.</param>
+/// <param name="burst">The capacity of the bucket: the tokens that are available at once after a long pause.</param>
 /// <param name="clock">Refills the bucket and times the waits.</param>
 internal sealed class TokenBucketLimiter(long tokensPerSecond, long burst, TimeProvider clock)
 {

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Core.Threading;
 
-/// <summary>Ways to wait for value tasks that allocate nothing.</summary>
+/// <summary>Allocation-free ways to wait for value tasks.</summary>
 internal static class ValueTaskWaits
 {
     /// <summary>
@@ -14,7 +14,8 @@ internal static class ValueTaskWaits
         !cancellationToken.CanBeCanceled || work.IsCompleted ? work : Pool<Race<T>>.Rent().Start(work, cancellationToken);
 
     /// <summary>
-    /// Lets a pooled task run without a waiter, and returns its state to the pool when it completes. An exception is reported, not thrown.
+    /// Lets a task run without a waiter ("fire and forget"). When it completes, its result is taken, so that a pooled task returns to its
+    /// pool. An exception is reported, not thrown.
     /// </summary>
     public static void Forget(this ValueTask work) => Pool<Forgotten>.Rent().Start(work);
 

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Wetware.Core.Threading;
 
 /// <summary>
-/// Starts many short items in their order, on as few threads as possible. While items wait, another thread of the pool is always scheduled,
-/// so an item that blocks delays no other. Safe for concurrent use.
+/// Starts many short work items in the order in which they were added, on as few threads as possible. While items wait, another thread of
+/// the pool is always scheduled, so an item that blocks delays no other. Safe for concurrent use.
 /// </summary>
 internal sealed class WorkQueue : IWorkItem
 {

@@ -10,8 +10,8 @@ namespace Wetware.Membership.Boot;
 public sealed class AddressRange
 {
     /// <summary>
-    /// The largest number of host bits in a network whose addresses can all be asked for a peer (a crawl): sixteen million addresses, which
-    /// takes a day at 200 per second.
+    /// The maximum number of host bits of a network that is crawled, which means that each of its addresses is asked for a peer. That is
+    /// sixteen million addresses, which take a day at 200 per second. Larger networks are refused.
     /// </summary>
     public const int HostBitsMax = 24;
 

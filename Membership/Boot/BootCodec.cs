@@ -98,7 +98,7 @@ public sealed class BootCodec : IDisposable
         _reader.Dispose();
     }
 
-    /// <summary>Encodes and packs a packet.</summary>
+    /// <summary>Encodes a packet as a Cap'n Proto message in the packed encoding, without a signature.</summary>
     internal byte[] Encode(BootPacket packet)
     {
         _builder.Reset();

@@ -6,7 +6,7 @@ public enum BootFault
     /// <summary>The packet is valid.</summary>
     None,
 
-    /// <summary>It is longer than allowed.</summary>
+    /// <summary>The datagram is longer than allowed.</summary>
     Oversized,
 
     /// <summary>The bytes are not a signed boot packet.</summary>

@@ -9,7 +9,9 @@ public enum BootKind
     /// <summary>By asking all members of a multicast group at once.</summary>
     Survey,
 
-    /// <summary>By asking a multicast group, the nearest peers first.</summary>
+    /// <summary>
+    /// By asking a multicast group, in steps that let ever more peers answer. The peers whose ids are nearest to the sender's answer first.
+    /// </summary>
     GradualSurvey,
 
     /// <summary>By asking every address of a network.</summary>

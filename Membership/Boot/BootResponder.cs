@@ -7,8 +7,8 @@ namespace Wetware.Membership.Boot;
 
 /// <summary>
 /// Answers boot packets (peer discovery datagrams) for one node, without I/O. It ignores and counts its own packets, forged ones and those
-/// of other namespaces (cluster names). It answers for a namespace only while that is advertised, until a TTL ends. The rate of answers is
-/// limited, and a signed answer is reused until the addresses change.
+/// of other namespaces (cluster names). It answers for a namespace only after a call of <c>Advertise</c>, and until the TTL of that call
+/// ends. The rate of answers is limited, and a signed answer is reused until the addresses change.
 /// </summary>
 public sealed class BootResponder : IDisposable
 {
@@ -26,7 +26,7 @@ public sealed class BootResponder : IDisposable
     private IReadOnlyList<Multiaddr> _addresses = [];
     private TokenBucket _limit;
 
-    /// <summary>The certificate in the cached, signed answers.</summary>
+    /// <summary>The node's membership certificate as the cached answers contain it. When it is replaced, they are discarded.</summary>
     private ReadOnlyMemory<byte> _certificate;
 
     /// <summary>Creates a responder without advertisements.</summary>
@@ -43,16 +43,18 @@ public sealed class BootResponder : IDisposable
     /// <summary>Returns whether a peer is known to be in this node's cluster.</summary>
     public Func<PeerId, bool> IsMember { get; init; } = static _ => false;
 
-    /// <summary>Packets that were rejected as invalid.</summary>
+    /// <summary>
+    /// The number of packets that were rejected because they were invalid, or because their sender is not admitted to the cluster.
+    /// </summary>
     public long Refused { get; private set; }
 
     /// <summary>
-    /// Valid packets that were ignored: from this node, for a namespace that it does not advertise, or multicast surveys that do not ask
-    /// this node.
+    /// The number of valid packets that were ignored: from this node, for a namespace that it does not advertise, or multicast surveys that
+    /// do not ask this node.
     /// </summary>
     public long Ignored { get; private set; }
 
-    /// <summary>Answers that were not sent because of the rate limit.</summary>
+    /// <summary>The number of answers that were not sent because of the rate limit.</summary>
     public long Throttled { get; private set; }
 
     /// <summary>Sets the addresses of this node. Discards the cached answers, which contain the old addresses.</summary>
@@ -63,7 +65,7 @@ public sealed class BootResponder : IDisposable
     }
 
     /// <summary>Answers boot requests and surveys for a namespace until the TTL ends.</summary>
-    /// <returns>For how long, in milliseconds.</returns>
+    /// <returns>The TTL, in milliseconds.</returns>
     /// <exception cref="MembershipException">The node has no addresses, or advertises too many namespaces.</exception>
     public ulong Advertise(string ns, ulong now, ulong ttlMs = AdvertiseMsDefault)
     {
@@ -82,8 +84,8 @@ public sealed class BootResponder : IDisposable
     }
 
     /// <summary>
-    /// Handles a datagram. Returns where to send <paramref name="answer"/>. <paramref name="packet"/> is its content if it is valid and
-    /// from another node.
+    /// Handles a datagram. Returns where to send <paramref name="answer"/>. <paramref name="packet"/> is the decoded datagram; null unless
+    /// it is valid and from another node.
     /// </summary>
     public BootSend Receive(ReadOnlySpan<byte> datagram, ulong now, out BootPacket? packet, out byte[]? answer)
     {

@@ -6,7 +6,7 @@ namespace Wetware.Membership.Boot;
 /// </summary>
 public abstract class BootSearch
 {
-    /// <summary>How long it takes to ask all peers of the target once, in milliseconds.</summary>
+    /// <summary>How long one pass takes, in which the search asks everywhere once, in milliseconds.</summary>
     public abstract ulong PassMs { get; }
 
     /// <summary>Whether a crawl has asked each of its addresses once.</summary>

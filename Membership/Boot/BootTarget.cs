@@ -10,7 +10,7 @@ namespace Wetware.Membership.Boot;
 /// <code>
 /// /ip4/10.0.0.1/tcp/2020                        static: dial it (any stream address, or one that ends in /p2p/ID)
 /// /ip4/228.8.8.8/udp/8822/multicast/lo          survey of a multicast group, on an interface
-/// /ip4/228.8.8.8/udp/8822/multicast/lo/survey   the same, the nearest peers first
+/// /ip4/228.8.8.8/udp/8822/multicast/lo/survey   the same, in steps; the peers with the nearest ids first
 /// /ip4/10.0.1.0/udp/8822/cidr/24                crawl of a network
 /// /ip4/10.0.1.7/udp/8822                        one request to one port
 /// lan                                           survey of the default group, on the networks of this host

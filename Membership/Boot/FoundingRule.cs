@@ -3,9 +3,10 @@ using Wetware.Core;
 namespace Wetware.Membership.Boot;
 
 /// <summary>
-/// Decides whether a node that found no cluster founds one, when several nodes may start at the same time. The node asks and listens for a
-/// while. If another node answers, there is a cluster to join. Otherwise, the asking node with the lowest peer id founds a cluster, and the
-/// others keep asking until it answers. Each node must ask several times within that listening window. Without I/O.
+/// Decides whether a node that found no cluster founds one, when several nodes may start at the same time. The node sends discovery
+/// requests and listens for a while. A node answers only once it has a cluster, or has decided to found or join one. So an answer means
+/// that there is a cluster to join. Otherwise, the asking node with the lowest peer id founds a cluster, and the others keep asking until
+/// it answers. Each node must ask several times within that listening window. Without I/O.
 /// </summary>
 public sealed class FoundingRule
 {

@@ -1,10 +1,10 @@
 namespace Wetware.Membership.Boot;
 
 /// <summary>
-/// Schedules a multicast survey so that only a few peers answer in a large network, yet a lone peer is found too. Each question has a
-/// distance, which limits the peers that answer. The distance grows by four at each step, so each question reaches sixteen times as many
-/// peers, until it reaches all. Then the survey repeats at growing intervals, because datagrams can be lost and peers can start later. The
-/// first answer ends it. Without I/O: the caller passes the time.
+/// Schedules a survey, which is a search for peers by multicast, so that only a few peers answer in a large network, yet a lone peer is
+/// found too. Each question has a distance, which limits the peers that answer. The distance grows by four at each step, so each question
+/// reaches sixteen times as many peers, until it reaches all. Then the survey repeats at growing intervals, because datagrams can be lost
+/// and peers can start later. The first answer ends it. Without I/O: the caller passes the time.
 /// </summary>
 public sealed class GradualSurvey
 {

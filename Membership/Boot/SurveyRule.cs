@@ -15,7 +15,8 @@ public static class SurveyRule
     public const byte AllPeers = 32;
 
     /// <summary>
-    /// A special distance that marks a survey for other clusters with the same name. Peers in the sender's own cluster do not answer.
+    /// A special distance with which a cluster member looks for other clusters that have the same name. Peers in the sender's own cluster
+    /// do not answer.
     /// </summary>
     public const byte OtherClusters = 254;
 

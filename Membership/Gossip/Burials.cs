@@ -8,8 +8,8 @@ namespace Wetware.Membership.Gossip;
 internal sealed class Burials(NodeState state, OwnRecord own)
 {
     /// <summary>
-    /// No member's record (its signed description, which has a TTL) expires until all other members have been silent for this many
-    /// milliseconds.
+    /// This node counts as isolated once it has heard from no member for this many milliseconds. Only then can the members' records (their
+    /// signed descriptions, which have a TTL) expire.
     /// </summary>
     private const ulong AloneMsMin = 1_000;
 
@@ -77,8 +77,8 @@ internal sealed class Burials(NodeState state, OwnRecord own)
     }
 
     /// <summary>
-    /// Removes the members whose TTL has passed since this node last received any frame, because an isolated node cannot know that they are
-    /// alive.
+    /// Removes each member whose TTL is no longer than the time for which this node has received no packet from anyone. An isolated node
+    /// cannot know that those members are alive.
     /// </summary>
     internal void LoseUnrenewed()
     {

@@ -33,7 +33,10 @@ internal sealed class Contacts
     /// <summary>The time since the last evidence in milliseconds; <c>ulong.MaxValue</c> if there was none.</summary>
     internal ulong Age(ulong tail, ulong now) => _heardAt.TryGetValue(tail, out var at) ? now - Math.Min(at, now) : ulong.MaxValue;
 
-    /// <summary>Whether a member other than <paramref name="tail"/> sent a frame after a given time.</summary>
+    /// <summary>
+    /// Whether, after a given time, this node has received a frame and has had evidence that a member other than <paramref name="tail"/> is
+    /// alive.
+    /// </summary>
     internal bool AnyOtherAfter(ulong tail, ulong moment)
     {
         if (LastFrame <= moment)

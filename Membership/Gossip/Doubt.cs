@@ -6,13 +6,19 @@ internal sealed class Doubt(ulong seq, ulong since)
     /// <summary>The sequence number of the suspected member's signed record of itself. A newer record ends the suspicion.</summary>
     internal ulong Seq { get; } = seq;
 
-    /// <summary>The time of the last evidence that the member was alive.</summary>
+    /// <summary>
+    /// When the suspicion began, in milliseconds: when the unanswered probe was sent, or when another member's report arrived. It is reset
+    /// after this process was paused. Later evidence that the member is alive ends the suspicion.
+    /// </summary>
     internal ulong Since { get; set; } = since;
 
     /// <summary>The milliseconds after <c>Since</c> in which this node did not run and so could not receive anything.</summary>
     internal ulong MissedMs { get; set; }
 
-    /// <summary>Whether another member reported the death. Then one last probe decides, instead of a vote.</summary>
+    /// <summary>
+    /// Whether another member reported the death. Then the observers do not vote: this node probes the member for a while, and declares it
+    /// dead if it does not answer.
+    /// </summary>
     internal bool IsHearsay { get; set; }
 
     internal ulong NextProbeAt { get; set; }

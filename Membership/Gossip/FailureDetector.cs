@@ -5,8 +5,9 @@ namespace Wetware.Membership.Gossip;
 /// <summary>
 /// Detects dead members. Each member is assigned a few observers, which probe it regularly. A member that does not answer is suspected: it
 /// is probed again, directly and through others, as in SWIM (Das, Gupta and Motivala 2002), and its other observers are notified and do the
-/// same. Only observers that agree declare a death, so the trouble of a single member is not mistaken for that of another. A node that was
-/// itself stopped, or that others contradict, waits longer (Dadgar, Phillips and Currey, "Lifeguard", 2018).
+/// same. A death is declared soonest if all observers agree, and much later if only one suspects the member. So an observer with a bad
+/// connection does not easily remove a healthy member. A node waits longer if its own process was paused, or if others have reached a
+/// member that it suspected (Dadgar, Phillips and Currey, "Lifeguard", 2018).
 /// </summary>
 internal sealed class FailureDetector
 {
@@ -61,7 +62,7 @@ internal sealed class FailureDetector
         _probes = probes;
     }
 
-    /// <summary>When the next probe is sent, or an open one times out.</summary>
+    /// <summary>The time at which the next probe is due or an unanswered one times out, whichever is earlier.</summary>
     internal ulong NextDue => _probes.NextDue(Scaled(_options.AckMs));
 
     internal bool HasDoubts => _doubts.Count > 0;
@@ -130,8 +131,8 @@ internal sealed class FailureDetector
     internal void Missed(ulong tail, ulong sentAt) => Begin(tail, sentAt);
 
     /// <summary>
-    /// Called when this process was paused for a while. It may have missed answers, so it drops its open probes, restarts its suspicions,
-    /// and raises its timeouts to the maximum.
+    /// Called when this process was paused for a while. It may have missed answers, so it drops its unanswered probes, restarts its
+    /// suspicions, and raises its timeouts to the maximum.
     /// </summary>
     internal void Paused(ulong now)
     {
@@ -146,8 +147,8 @@ internal sealed class FailureDetector
     }
 
     /// <summary>
-    /// Called when this node ran late. The node could not receive anything in the missed time, so that time does not count towards any
-    /// timeout.
+    /// Called when this node ran late: a tick came <c>missedMs</c> later than it should, as on an overloaded host. The node could not
+    /// receive anything in the missed time, so that time does not count towards any timeout.
     /// </summary>
     internal void Late(ulong missedMs)
     {
@@ -196,7 +197,10 @@ internal sealed class FailureDetector
         }
     }
 
-    /// <summary>Called when another member reports a death that it did not detect itself. One last probe decides.</summary>
+    /// <summary>
+    /// Called when another node reports that it has removed a member as dead. This node probes the member for a while, and declares it dead
+    /// only if it does not answer.
+    /// </summary>
     internal void Verify(ulong tail, ulong now)
     {
         var doubt = Begin(tail, now);

@@ -31,7 +31,9 @@ public sealed class Frame
     /// </summary>
     public bool Prune { get; set; }
 
-    /// <summary>Asks the receiver to send records again, because the sender missed something.</summary>
+    /// <summary>
+    /// Undoes <c>Prune</c>: asks the receiver to send whole records from now on, because the sender has missed something.
+    /// </summary>
     public bool Graft { get; set; }
 
     /// <summary>Requests a page of the receiver's view. The value is the position of the page's first member, counted from one.</summary>
@@ -43,13 +45,13 @@ public sealed class Frame
     /// </summary>
     public uint PageNext { get; set; }
 
-    /// <summary>Whole records.</summary>
+    /// <summary>Members' records in full, with their signatures.</summary>
     public List<SignedRecord> Records { get; } = [];
 
     /// <summary>Statements of the sender about other members or the receiver.</summary>
     public List<Word> Words { get; } = [];
 
-    /// <summary>Records that the sender has.</summary>
+    /// <summary>The ids of records that the sender has. The receiver can request those that it lacks.</summary>
     public List<Digest> Have { get; } = [];
 
     /// <summary>Members whose records the sender requests, each by the last 64 bits of its peer id.</summary>
@@ -58,13 +60,13 @@ public sealed class Frame
     /// <summary>Parts of the sender's view, for comparison.</summary>
     public List<SyncRange> Sync { get; } = [];
 
-    /// <summary>Messages of topics.</summary>
+    /// <summary>Pub/sub messages in full.</summary>
     public List<TopicMessage> Messages { get; } = [];
 
-    /// <summary>Messages that the sender has.</summary>
+    /// <summary>The ids of pub/sub messages that the sender has.</summary>
     public List<MessageId> MessagesHave { get; } = [];
 
-    /// <summary>Messages that the sender requests.</summary>
+    /// <summary>The ids of pub/sub messages that the sender requests.</summary>
     public List<MessageId> MessagesWant { get; } = [];
 
     /// <summary>
@@ -73,7 +75,7 @@ public sealed class Frame
     /// </summary>
     public List<Sample> Samples { get; } = [];
 
-    /// <summary>Whether the samples are the answer to the receiver's.</summary>
+    /// <summary>Whether <c>Samples</c> answers a peer exchange that the receiver has started. If not, it starts one.</summary>
     public bool IsSampleAnswer { get; set; }
 
     /// <summary>The estimated size in bytes, used to end a frame before it exceeds a datagram.</summary>

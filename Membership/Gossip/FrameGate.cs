@@ -40,7 +40,7 @@ internal sealed class FrameGate : IDisposable
 
     private GossipCounters Counters => _node.Counters;
 
-    /// <summary>Opens a frame. Returns false and counts the frame if it is rejected.</summary>
+    /// <summary>Decrypts, decodes and verifies a frame. Returns false and counts the frame if it is rejected.</summary>
     internal bool TryOpen(ReadOnlyMemory<byte> bytes, ulong now, [NotNullWhen(true)] out Frame? frame)
     {
         frame = null;
@@ -209,7 +209,7 @@ internal sealed class FrameGate : IDisposable
         return false;
     }
 
-    /// <summary>The sender's own record, if the frame contains one that is newer than the known one.</summary>
+    /// <summary>The sender's own record, if the frame contains a valid one that is new to this node; otherwise null.</summary>
     private SignedRecord? Introduced(ulong from, ulong now)
     {
         foreach (var envelope in _parts.Records)

@@ -51,7 +51,10 @@ internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials buria
         state.Changes.Enqueue(new MemberChange(joined ? MemberChangeKind.Joined : MemberChangeKind.Updated, record));
     }
 
-    /// <summary>Handles a probe and answers to probes, and starts a comparison if the views differ.</summary>
+    /// <summary>
+    /// Answers the frame's probe, and handles its answer to a probe of this node. Starts a comparison of views if the sender's view
+    /// differs.
+    /// </summary>
     internal void Probed(Frame frame)
     {
         if (frame.Ping != 0)
@@ -103,7 +106,8 @@ internal sealed class FrameHandler(NodeState state, OwnRecord own, Burials buria
                 burials.Condemned(from, in word);
                 break;
             case WordKind.Buried when state.View.TryGet(word.Subject, out var record) && record.Record.Seq <= word.Seq:
-                // Tell the member that it is considered dead. If it is alive, it publishes a newer record, which both views then accept.
+                // Tell the member that it is considered dead. If it is alive, it publishes a newer record, which both this node and the
+                // sender of the report then accept.
                 state.SendQueue.Say(word.Subject, word);
                 state.Detector.Verify(word.Subject, state.Now);
                 break;

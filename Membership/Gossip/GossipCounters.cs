@@ -18,10 +18,13 @@ public sealed class GossipCounters
     /// <summary>Frames dropped because they were replays.</summary>
     public long Replayed { get; set; }
 
-    /// <summary>Frames dropped because they were malformed.</summary>
+    /// <summary>Frames, records or pub/sub messages dropped because they were malformed.</summary>
     public long Malformed { get; set; }
 
-    /// <summary>Frames dropped because their sender is unknown, or because there were too many from unknown senders.</summary>
+    /// <summary>
+    /// Frames, records or pub/sub messages dropped because their peer is unknown or not admitted to the cluster, or because too many frames
+    /// came from unknown senders.
+    /// </summary>
     public long Strangers { get; set; }
 
     /// <summary>Frames dropped because their sender exceeded the rate limit.</summary>
@@ -48,7 +51,7 @@ public sealed class GossipCounters
     /// <summary>How many times another process with the same key was detected.</summary>
     public long Conflicts { get; set; }
 
-    /// <summary>Messages of topics that were dropped because the application was too slow.</summary>
+    /// <summary>Pub/sub messages that were dropped because the application was too slow.</summary>
     public long Undelivered { get; set; }
 
     /// <summary>Peer exchanges that this node started. In one, two nodes swap random samples of the peers that they know.</summary>

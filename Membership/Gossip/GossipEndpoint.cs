@@ -11,8 +11,8 @@ namespace Wetware.Membership.Gossip;
 /// <summary>
 /// One node's gossip protocol, together with the encoding and encryption of its frames (packets), and the routing table that it fills.
 /// Without I/O. One thread calls <see cref="Tick"/> every <see cref="GossipOptions.TickMs"/>, <see cref="Receive"/> for every frame, and
-/// after each of them <see cref="TryTakeOutgoing"/> until it returns false. Each frame fits in one datagram or one call. Lost frames are
-/// not an error. Time is in milliseconds of a clock that never goes back.
+/// after each of them <see cref="TryTakeOutgoing"/> until it returns false. The caller sends each frame whole, in one datagram or one RPC
+/// call. Lost frames are not an error. Time is in milliseconds of a clock that never goes back.
 /// </summary>
 public sealed class GossipEndpoint : ISelf, IDisposable
 {
@@ -33,7 +33,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     private ulong _published;
     private ulong _renewAt;
 
-    /// <summary>The certificate in the latest signed record that this node has published about itself.</summary>
+    /// <summary>The membership certificate in the latest signed record that this node has published about itself.</summary>
     private ReadOnlyMemory<byte> _certificate;
 
     /// <summary>Creates a node that knows only itself.</summary>
@@ -65,7 +65,8 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     public GossipNode Node { get; }
 
     /// <summary>
-    /// The records of all members, including this node. Use snapshots only, and create them only on the thread that calls <c>Tick</c>.
+    /// The records of all members, including this node. Read the table only through its snapshots, and create those only on the thread that
+    /// calls <c>Tick</c>.
     /// </summary>
     public RoutingTable Table { get; }
 
@@ -75,7 +76,9 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     /// <summary>Adds an address where another member may listen: a configured one, or one that peer discovery found.</summary>
     public void AddSeed(Multiaddr address) => Node.AddSeed(address);
 
-    /// <summary>How many peers the node remembers.</summary>
+    /// <summary>
+    /// The number of peers that the node remembers: a random sample, which it contacts after a restart or a network partition.
+    /// </summary>
     public int Remembers => Node.Sample.Count;
 
     /// <summary>
@@ -89,7 +92,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     /// skipped.
     /// </summary>
     /// <param name="file">The result of <see cref="Remembered"/>.</param>
-    /// <param name="addresses">Where those peers were reached.</param>
+    /// <param name="addresses">The addresses that the restored peers had published.</param>
     /// <param name="error">What is wrong with the bytes, in a few words.</param>
     /// <returns>False if the bytes are damaged. Then no peer is restored.</returns>
     public bool TryRemember(ReadOnlyMemory<byte> file, out IReadOnlyList<Multiaddr> addresses, [NotNullWhen(false)] out string? error)
@@ -149,7 +152,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
         _feed.Take(now);
     }
 
-    /// <summary>Publishes a message. Every member, including this node, receives it at most once.</summary>
+    /// <summary>Publishes a pub/sub message on a topic. Every member, including this node, receives it at most once.</summary>
     /// <exception cref="MembershipException">The topic or the data is too long.</exception>
     public void Publish(string topic, ReadOnlySpan<byte> data, ulong now)
     {

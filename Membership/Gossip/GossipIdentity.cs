@@ -8,13 +8,13 @@ namespace Wetware.Membership.Gossip;
 /// <summary>The identity of a node and the data that it publishes.</summary>
 public sealed record GossipIdentity
 {
-    /// <summary>The peer's key. The caller disposes it.</summary>
+    /// <summary>The node's private key. The caller disposes it.</summary>
     public required PeerKey Key { get; init; }
 
     /// <summary>The name of the cluster. Nodes of other clusters ignore each other.</summary>
     public required string Namespace { get; init; }
 
-    /// <summary>Identifies this run of the process. A random number.</summary>
+    /// <summary>Identifies this run of the process. It must differ between runs; see <c>ServerId.Create</c>.</summary>
     public required ServerId Server { get; init; }
 
     /// <summary>The host name, labels and addresses that the node publishes.</summary>
@@ -23,12 +23,12 @@ public sealed record GossipIdentity
     /// <summary>Decides which nodes may be members. Called for every gossip packet.</summary>
     public IAdmission Admission { get; init; } = IAdmission.Open;
 
-    /// <summary>The TTL of the node's heartbeats in milliseconds.</summary>
+    /// <summary>The TTL of the node's heartbeats (the signed records in which it describes itself), in milliseconds.</summary>
     public uint TtlMs { get; init; } = Limits.TtlMsDefault;
 
     /// <summary>
-    /// The number of the first heartbeat. Microseconds of the wall clock are suitable, because a restart with the same key must continue
-    /// above the numbers of the last run. If the clock went back, the node learns the right number from the others.
+    /// The sequence number of the first heartbeat. Microseconds of the wall clock are suitable, because a restart with the same key must
+    /// continue above the numbers of the last run. If the clock went back, the node learns the right number from the others.
     /// </summary>
     public required ulong FirstSeq { get; init; }
 

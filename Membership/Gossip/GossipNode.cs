@@ -63,7 +63,8 @@ public sealed class GossipNode
     public bool HasLeft { get; private set; }
 
     /// <summary>
-    /// Whether another running process has the same key, and this node has lost the tie-break. Then it no longer renews its record.
+    /// Whether another running process has the same key, and this node has lost the tie-break, in which the higher <c>ServerId</c> loses.
+    /// Then this node no longer renews its record.
     /// </summary>
     public bool HasYielded => _own.HasYielded;
 
@@ -152,7 +153,7 @@ public sealed class GossipNode
         }
     }
 
-    /// <summary>Leaves the cluster. The frames that announce it are the last ones.</summary>
+    /// <summary>Leaves the cluster. The node queues the frames that announce its departure, and sends nothing after them.</summary>
     public void Leave(ulong now)
     {
         Advance(now);
@@ -299,7 +300,7 @@ public sealed class GossipNode
     /// <summary>Takes the next received message; false if there is none.</summary>
     public bool TryTakeMessage([NotNullWhen(true)] out TopicMessage? message) => _state.Topics.TryTake(out message);
 
-    /// <summary>Whether a message is known. Then its signature need not be checked.</summary>
+    /// <summary>Whether this node has already received a pub/sub message. If so, its signature need not be checked.</summary>
     public bool IsSeen(in MessageId id) => _state.Topics.IsSeen(in id);
 
     private void Advance(ulong now)

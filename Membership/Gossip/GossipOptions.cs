@@ -27,8 +27,8 @@ public sealed record GossipOptions
     public int ProbeMs { get; init; } = 667;
 
     /// <summary>
-    /// One probe in this many goes to a random member instead of an observed one, so that a member is probed even if wrong views give it no
-    /// observer.
+    /// One probe in this many goes to a random member instead of an observed one, so that a member is probed even if the nodes' views
+    /// differ so much that none takes itself for its observer.
     /// </summary>
     public int RandomProbeEvery { get; init; } = 12;
 
@@ -41,18 +41,18 @@ public sealed record GossipOptions
     /// <summary>The number of members through which a suspected member is probed each time.</summary>
     public int DoubtRelays { get; init; } = 2;
 
-    /// <summary>After this time, an observer reports its suspicion of a member to that member's other observers.</summary>
+    /// <summary>How long after an unanswered probe was sent an observer reports its suspicion to the member's other observers.</summary>
     public int AlertMs { get; init; } = 700;
 
-    /// <summary>After this time, a suspected member is declared dead if all its observers suspect it.</summary>
+    /// <summary>After a suspicion has lasted this long, the member is declared dead if all its observers suspect it.</summary>
     public int UnanimousMs { get; init; } = 1_800;
 
-    /// <summary>After this time, a suspected member is declared dead if two of its observers suspect it.</summary>
+    /// <summary>After a suspicion has lasted this long, the member is declared dead if at least two of its observers suspect it.</summary>
     public int MajorityMs { get; init; } = 2_400;
 
     /// <summary>
-    /// After this time, a suspected member is declared dead if no member has reported that it is alive, even if only one observer suspects
-    /// it.
+    /// After a suspicion has lasted this long, the member is declared dead even if only one observer suspects it. Any report that the
+    /// member is alive ends the suspicion.
     /// </summary>
     public int AloneMs { get; init; } = 6_000;
 
@@ -60,8 +60,8 @@ public sealed record GossipOptions
     public int VerifyMs { get; init; } = 1_500;
 
     /// <summary>
-    /// A gap between ticks of at least this means that this process was paused. Its open probes are then dropped, and its suspicions start
-    /// again.
+    /// A gap between ticks of at least this means that this process was paused. Its unanswered probes are then dropped, and its suspicions
+    /// start again.
     /// </summary>
     public int PauseMs { get; init; } = 500;
 
@@ -76,7 +76,9 @@ public sealed record GossipOptions
     /// </summary>
     public int ContactMs { get; init; } = 1_500;
 
-    /// <summary>How long to wait for an announced record before it is requested.</summary>
+    /// <summary>
+    /// How long a node that has received only the id of a new record or pub/sub message waits for the content before it requests it.
+    /// </summary>
     public int GraftMs { get; init; } = 100;
 
     /// <summary>
@@ -91,8 +93,8 @@ public sealed record GossipOptions
     public int SyncMs { get; init; } = 1_000;
 
     /// <summary>
-    /// A node counts as young for this long after its record was signed. A young node compares views ten times as often, and introduces
-    /// itself.
+    /// A node counts as young for this long after its record was signed. A young node compares views ten times as often, and adds its own
+    /// record to its probes of members that it has not heard from since.
     /// </summary>
     public int YoungMs { get; init; } = 5_000;
 
@@ -111,13 +113,14 @@ public sealed record GossipOptions
     public int SeekMs { get; init; } = 2_000;
 
     /// <summary>
-    /// The interval at which a node that knows no other member contacts its seed addresses. It doubles up to <see cref="SeedMsMax"/>.
+    /// The interval at which a node that knows no other member contacts its seeds (addresses that were configured or discovered). The
+    /// interval doubles up to <see cref="SeedMsMax"/>.
     /// </summary>
     public int SeedMs { get; init; } = 250;
 
     /// <summary>
-    /// The interval at which a node contacts a seed that is not in its view. It never stops, so that the parts of a partitioned cluster
-    /// find each other.
+    /// The interval at which a node contacts a seed that is not in its view. The node never stops doing so, so that the parts of a
+    /// partitioned cluster find each other.
     /// </summary>
     public int SeedMsMax { get; init; } = 15_000;
 
@@ -130,8 +133,8 @@ public sealed record GossipOptions
     public int FrameBytes { get; init; } = 1_200;
 
     /// <summary>
-    /// How long a session key is used, in milliseconds. The previous key is kept for one more period and then destroyed, for forward
-    /// secrecy.
+    /// How long a session key (a temporary key for encrypting frames) is used, in milliseconds. The previous key is kept for one more
+    /// period and then destroyed, for forward secrecy.
     /// </summary>
     public int SessionKeyMs { get; init; } = 3_600_000;
 

@@ -4,7 +4,7 @@ namespace Wetware.Membership.Gossip;
 public interface ISelf
 {
     /// <summary>Signs this node's record with a sequence number.</summary>
-    /// <param name="seq">Higher than any before.</param>
+    /// <param name="seq">The sequence number, which must be higher than that of any earlier record.</param>
     /// <param name="leave">Whether the record announces that the node leaves.</param>
     SignedRecord Seal(ulong seq, bool leave);
 }

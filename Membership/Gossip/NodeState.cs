@@ -37,7 +37,7 @@ internal sealed class NodeState
     /// <summary>This node's short name: the last 64 bits of its peer id, which identify it in gossip packets.</summary>
     internal ulong Tail { get; }
 
-    /// <summary>The current time, which never goes back.</summary>
+    /// <summary>The current time in milliseconds, which never goes back.</summary>
     internal ulong Now { get; set; }
 
     internal MemberView View { get; } = new();

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// The record in which this node describes itself to the other members. It is signed ("sealed") again with a higher number when the profile
-/// changes, when other members declare this node dead, and when a record of an earlier run arrives. Invariant: the record in this node's
-/// own member list is the latest sealed one, until the node leaves.
+/// The record in which this node describes itself to the other members. It is signed ("sealed") again with a higher sequence number when
+/// the node's profile (host name, labels and addresses) changes, when other members declare this node dead, and when a record of an earlier
+/// run arrives. Invariant: the record in this node's own member list is the latest sealed one, until the node leaves.
 /// </summary>
 internal sealed class OwnRecord
 {
@@ -76,8 +76,8 @@ internal sealed class OwnRecord
 
         if (!record.IsLeave && ++_jumps > JumpsMax)
         {
-            // Two running processes use the same key. The one with the higher server id (the random id of its run) stops publishing;
-            // otherwise they would replace each other's records forever.
+            // Two running processes use the same key. The one with the higher server id (the id of its run, which is normally higher for a
+            // later start) stops publishing; otherwise they would replace each other's records forever.
             _state.Counters.Conflicts++;
             HasYielded |= Latest.Record.Server > record.Record.Server;
         }

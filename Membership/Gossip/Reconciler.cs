@@ -39,8 +39,9 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
     }
 
     /// <summary>
-    /// Answers another node's description of a part with smaller parts or with missing records. Adds to <c>verify</c> the members that the
-    /// other node lists but this node has removed, which must be probed.
+    /// Handles another node's description of a part of its view. Answers with descriptions of the sub-parts that differ or, if the part
+    /// lists its members, sends and requests the records that differ. Adds to <c>verify</c> the members that the other node lists but this
+    /// node has removed, which must be probed.
     /// </summary>
     internal void Answer(ulong from, SyncRange range, List<ulong> verify)
     {

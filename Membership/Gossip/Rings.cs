@@ -8,8 +8,8 @@ namespace Wetware.Membership.Gossip;
 /// a hash of its peer id. In each ring, a member is observed by the one before it. So all nodes with the same view (list of live members)
 /// agree on the observers without communication. Rings with independent hashes form a graph in which all members are a few steps apart, and
 /// which stays connected when many members fail (Suresh and others, "Rapid", 2018, section 4.1). In a small view, several rings often have
-/// the same predecessor. Then the next one that is not yet an observer is used, so that each member has as many observers as rings, if
-/// there are enough members.
+/// the same predecessor. Then the ring's nearest earlier member that is not yet an observer is used, so that each member has as many
+/// observers as rings, if there are enough members.
 /// </summary>
 internal sealed class Rings
 {

@@ -5,8 +5,8 @@ using Wetware.Membership.Gossip.Pex;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Collects outgoing data for each member into few frames (gossip packets). Urgent data is sent after the current event. The rest waits for
-/// the next tick, to share a frame.
+/// Collects outgoing data for each member into few frames (gossip packets). Urgent data is sent as soon as the node has handled the current
+/// event, such as a received frame. The rest waits for the next tick, to share a frame.
 /// </summary>
 internal sealed class SendQueue(ulong self, GossipOptions options)
 {

@@ -12,7 +12,7 @@ namespace Wetware.Membership.Gossip;
 /// <param name="IsLeave">Whether the record announces that the peer leaves.</param>
 public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelope, bool IsLeave)
 {
-    /// <summary>The key that signed the record; null only in simulations, which do not sign records.</summary>
+    /// <summary>The peer's public identity key, which signed the record; null only in simulations, which do not sign records.</summary>
     public PublicKey? Signer { get; init; }
 
     /// <summary>The public key for key agreement with a peer whose identity key is not a P-256 key; empty for other peers.</summary>
@@ -22,7 +22,8 @@ public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelo
     internal bool IsAdmitted { get; init; } = true;
 
     /// <summary>
-    /// The peer's public session key, preceded by the key's number. Empty only in simulations, which do not encrypt frames.
+    /// The peer's public session key (a temporary key for encrypting gossip frames), preceded by one byte with the key's number, which
+    /// changes at each rotation. Empty only in simulations, which do not encrypt frames.
     /// </summary>
     internal ReadOnlyMemory<byte> Session { get; init; }
 
@@ -30,7 +31,8 @@ public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelo
     public ulong Tail { get; } = Record.Peer.Tail;
 
     /// <summary>
-    /// The record's contribution to the hash of a node's member list: 64 bits that depend on the peer, its run and the record's number.
+    /// The record's contribution to the hash of a node's member list: 64 bits that depend on the peer, the id of its process's run, and the
+    /// record's sequence number.
     /// </summary>
     internal ulong Print => Mix(Mix(Mix(Tail) + Record.Seq) + Record.Server.Value);
 

@@ -2,13 +2,13 @@ namespace Wetware.Membership.Gossip;
 
 /// <summary>
 /// A part of a view (a node's list of live members), used to find the differences between two views. It contains the members whose short
-/// names (the last 64 bits of their peer ids) start with the given digits (of four bits). It is described by the fingerprints (hashes) of
+/// names (the last 64 bits of their peer ids) start with the given hexadecimal digits. It is described by the fingerprints (hashes) of
 /// its sixteen sub-parts, or by the ids of its members' records if it is small.
 /// </summary>
-/// <param name="Depth">How many digits the members share.</param>
+/// <param name="Depth">How many leading digits the members' short names share.</param>
 /// <param name="Prefix">Those digits.</param>
 /// <param name="Prints">Sixteen fingerprints; empty if <paramref name="Digests"/> lists the part.</param>
-/// <param name="Digests">The members of the part.</param>
+/// <param name="Digests">The ids of the records of all members in the part; empty if <c>Prints</c> describes it.</param>
 public sealed record SyncRange(int Depth, ulong Prefix, IReadOnlyList<uint> Prints, IReadOnlyList<Digest> Digests)
 {
     /// <summary>The number of sub-parts: one per digit.</summary>

@@ -4,8 +4,9 @@ using Wetware.Membership.Routing;
 namespace Wetware.Membership.Gossip;
 
 /// <summary>
-/// Keeps a routing table equal to the gossip protocol's view (its list of live members). The records of members are renewed well within
-/// their TTL, a slice of the view at each tick. Members that are removed from the view are removed from the table at once.
+/// Keeps a routing table equal to the gossip protocol's view (its list of live members). The table drops a record when its TTL ends, so
+/// each tick restarts the TTL for a slice of the view, and all are renewed well in time. Members that are removed from the view are removed
+/// from the table at once.
 /// </summary>
 internal sealed class TableFeed
 {

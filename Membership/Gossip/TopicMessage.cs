@@ -1,6 +1,8 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>A pub/sub message, signed by its publisher. Invariant: the envelope was verified, and its signer is the origin.</summary>
+/// <summary>
+/// A pub/sub message, signed by its publisher. Invariant: the envelope was verified, and its signer is the publisher that <c>Id</c> names.
+/// </summary>
 /// <param name="Id">The publisher and the message's number.</param>
 /// <param name="Topic">The topic.</param>
 /// <param name="Data">The content.</param>

@@ -6,6 +6,8 @@ namespace Wetware.Membership.Gossip;
 /// </summary>
 /// <param name="Kind">The kind of statement.</param>
 /// <param name="Subject">The last 64 bits of the member's peer id.</param>
-/// <param name="Seq">The number of the member's record that the sender has.</param>
-/// <param name="AgeMs">For <see cref="WordKind.Vouch"/>: the time since the evidence, in milliseconds.</param>
+/// <param name="Seq">The sequence number of the member's record that the sender has.</param>
+/// <param name="AgeMs">
+/// For <see cref="WordKind.Vouch"/>: how long ago the sender last had evidence that the member is alive, in milliseconds.
+/// </param>
 public readonly record struct Word(WordKind Kind, ulong Subject, ulong Seq, uint AgeMs);

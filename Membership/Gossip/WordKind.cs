@@ -1,12 +1,12 @@
 namespace Wetware.Membership.Gossip;
 
-/// <summary>The kinds of statements that one member sends to another about a third.</summary>
+/// <summary>The kinds of statements that one node sends to another about a member (the statement's subject).</summary>
 public enum WordKind
 {
     /// <summary>Asks the receiver to probe the member, and to report back if the member answers.</summary>
     Reach,
 
-    /// <summary>The sender has evidence that the member is alive, of the given age.</summary>
+    /// <summary>The sender has evidence that the member is alive. <c>Word.AgeMs</c> says how old the evidence is.</summary>
     Vouch,
 
     /// <summary>
@@ -19,8 +19,8 @@ public enum WordKind
     Dead,
 
     /// <summary>
-    /// The sender removed the member some time ago; please check whether it is alive. If sent to the member itself: please publish a new
-    /// record if you are alive.
+    /// The sender has removed the member from its list of live members, and asks the receiver to check whether the member is alive. If the
+    /// receiver is that member, it refutes the statement by publishing a newer record.
     /// </summary>
     Buried,
 }

@@ -3,9 +3,10 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Membership.Routing;
 
 /// <summary>
-/// One row of an index: a key, the peer, and the slot of its record. Ordered by key, then by peer, so no two rows are equal. The row
-/// contains the first sixteen bytes of the key and eight bytes of the peer id. They decide nearly every comparison without following a
-/// reference. In the index by server id, the first eight bytes (<c>Head</c>) are the whole key. In the peer index, the key is empty.
+/// One row of an index of the routing table: the indexed value (the key, such as a host name), the peer, and the number of the storage slot
+/// that holds the peer's record. Ordered by key, then by peer, so no two rows are equal. The row contains the first sixteen bytes of the
+/// key and the first eight bytes of the peer id's text. They decide nearly every comparison without following a reference. In the index by
+/// server id, the first eight bytes (<c>Head</c>) are the whole key. In the peer index, the key is empty.
 /// </summary>
 internal readonly struct IndexEntry
 {

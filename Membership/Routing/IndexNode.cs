@@ -5,9 +5,9 @@ namespace Wetware.Membership.Routing;
 
 /// <summary>
 /// A node of an <see cref="OrderedIndex"/>. A leaf contains rows. An inner node contains children, each with a separator row that is not
-/// above the child's first row and is above the previous child's last row. The epoch is a counter that rises with snapshots of the tree. A
-/// node may be changed in place only in the epoch that created it, because afterwards a snapshot may share it. Invariant: the rows are in
-/// strictly ascending order.
+/// above the child's first row and is above the previous child's last row. The epoch is a counter that rises when a snapshot of the changed
+/// tree is taken. A node may be changed in place only in the epoch that created it, because afterwards a snapshot may share it. Invariant:
+/// the rows are in strictly ascending order.
 /// </summary>
 internal sealed class IndexNode
 {
@@ -71,7 +71,9 @@ internal sealed class IndexNode
         return Math.Max(low - 1, 0);
     }
 
-    /// <summary>The number of rows before the range of <paramref name="key"/>, or before its end if <paramref name="pastEqual"/>.</summary>
+    /// <summary>
+    /// The number of rows before those that match <paramref name="key"/>. If <paramref name="pastEqual"/>, the matching rows count too.
+    /// </summary>
     internal int Bound(in IndexKey key, bool pastEqual)
     {
         var low = 0;

@@ -5,7 +5,10 @@ namespace Wetware.Membership.Routing;
 /// <summary>Compares index rows with the key of a query.</summary>
 internal static class KeyOrder
 {
-    /// <summary>Negative if the row is before the range of this key, positive if it is after, zero if it is inside.</summary>
+    /// <summary>
+    /// Zero if the row matches the key, which can be a prefix. Negative if the row is before all matching rows, and positive if it is after
+    /// them.
+    /// </summary>
     public static int Order(this IndexKey key, in IndexEntry entry)
     {
         if (key.Kind == IndexKind.Server)

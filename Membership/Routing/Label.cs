@@ -4,8 +4,9 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Membership.Routing;
 
 /// <summary>
-/// UTF-8 text that is the key of an index. Immutable and ordered by its bytes. The first eight bytes are also stored as a number, which
-/// decides most comparisons. Invariant: the text contains no zero byte, so padding the head with zeros keeps the order.
+/// UTF-8 text by which the routing table indexes peers: a peer id, a host name or a "key=value" label. Immutable and ordered by its bytes.
+/// The first eight bytes are also stored as a number, which decides most comparisons. Invariant: the text contains no zero byte, so padding
+/// that number with zeros keeps the order.
 /// </summary>
 public sealed class Label
 {

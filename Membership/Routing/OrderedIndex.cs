@@ -12,7 +12,10 @@ internal struct OrderedIndex
     /// <summary>A node with fewer rows is merged with a neighbour that has room for it.</summary>
     private const int SparseCount = IndexNode.Capacity / 4;
 
-    /// <summary>The most unused nodes of each kind that are kept for reuse. Merges free nodes, and splits need them again.</summary>
+    /// <summary>
+    /// The most unused leaves, and also the most unused inner nodes, that are kept for reuse. Merges free nodes, and splits need them
+    /// again.
+    /// </summary>
     private const int SparesMax = 512;
 
     internal IndexNode? Root;

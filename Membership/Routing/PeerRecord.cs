@@ -2,11 +2,12 @@ using Wetware.Core;
 
 namespace Wetware.Membership.Routing;
 
-/// <summary>The content of a heartbeat: the peer's profile, its process, and the time for which the heartbeat is valid.</summary>
-/// <param name="Profile">The peer's profile.</param>
-/// <param name="Server">The random id of this run of the peer's process.</param>
+/// <summary>The content of a heartbeat, the signed message in which a peer describes itself to the cluster.</summary>
+/// <param name="Profile">The peer's id, host name, labels and addresses.</param>
+/// <param name="Server">The id of this run of the peer's process (the server id).</param>
 /// <param name="Seq">
-/// The number of the heartbeat. A process starts with the current time, so that the numbers continue to increase after a restart.
+/// The sequence number of the heartbeat. A process takes its first number from the wall clock, so that the numbers continue to increase
+/// after a restart.
 /// </param>
 /// <param name="TtlMs">How many milliseconds the heartbeat is valid.</param>
 public readonly record struct PeerRecord(Profile Profile, ServerId Server, ulong Seq, uint TtlMs)

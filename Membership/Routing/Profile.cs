@@ -58,7 +58,7 @@ public sealed class Profile
     /// <summary>The version of the peer's software; empty if the peer does not say.</summary>
     public string Version { get; private init; } = "";
 
-    /// <summary>The size of all its content in bytes.</summary>
+    /// <summary>The total size of the peer id, host name, labels and addresses, in bytes.</summary>
     public int SizeBytes { get; }
 
     /// <summary>Makes a profile.</summary>
@@ -118,7 +118,7 @@ public sealed class Profile
     /// <summary>A copy of the profile with another <c>Lineage</c>.</summary>
     public Profile With(Lineage? lineage) => new(Peer, Host, _meta, _addresses) { Lineage = lineage, Version = Version };
 
-    /// <summary>The same profile with another version. A version that is not a short text is treated as absent.</summary>
+    /// <summary>The same profile with another version. A version that is not UTF-8 text of at most 64 bytes is treated as absent.</summary>
     public Profile WithVersion(ReadOnlySpan<byte> version) =>
         new(Peer, Host, _meta, _addresses)
         {

@@ -5,9 +5,9 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Membership.Routing;
 
 /// <summary>
-/// Enumerates an index. This is a mutable struct that contains its own path from the root of the tree, so that enumeration does not
-/// allocate: do not copy it. It can be paused for any time, because its snapshot does not change. Only a result that is sorted by a number
-/// allocates.
+/// Enumerates the records that match a query, by walking an index of a routing table's snapshot. This is a mutable struct that contains its
+/// own path from the root of the tree, so that enumeration does not allocate: do not copy it. It can be paused for any time, because its
+/// snapshot does not change. Only a result that is sorted by a number allocates.
 /// </summary>
 public struct QueryEnumerator
 {
@@ -124,7 +124,7 @@ public struct QueryEnumerator
         return false;
     }
 
-    /// <summary>Moves to the place before the first row.</summary>
+    /// <summary>Moves to the place just before the first row of the query's range, in the direction of the enumeration.</summary>
     private void Seek(IndexNode node)
     {
         while (!node.IsLeaf)
@@ -138,7 +138,9 @@ public struct QueryEnumerator
         _at = RowsBefore(node) - (_reverse ? 0 : 1);
     }
 
-    /// <summary>The number of rows before the start. In reverse, the number of rows up to and including the start.</summary>
+    /// <summary>
+    /// The number of a node's rows before the query's start key. In reverse order, the rows that match that key count too.
+    /// </summary>
     private readonly int RowsBefore(IndexNode node) =>
         _start is null ? (_reverse ? node.Count : 0) : node.Bound(_start, pastEqual: _reverse);
 

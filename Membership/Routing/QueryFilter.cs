@@ -8,7 +8,9 @@ namespace Wetware.Membership.Routing;
 /// <summary>Checks whether a single record matches a query.</summary>
 internal static class QueryFilter
 {
-    /// <summary>Whether a record is in the range of a query and passes its conditions. The limit is ignored.</summary>
+    /// <summary>
+    /// Whether a record is in the range of a query and passes its conditions. The query's limit on the number of results is ignored.
+    /// </summary>
     public static bool Includes(this Query query, in PeerRecord record) => query.Spans(record) && query.Accepts(record);
 
     /// <summary>Whether a record passes the conditions of a query.</summary>

@@ -77,7 +77,7 @@ public sealed class RoutingTable
         return UpsertResult.Updated;
     }
 
-    /// <summary>Extends a record's validity by another TTL from <paramref name="now"/>. Returns false if the peer has no record.</summary>
+    /// <summary>Restarts the TTL of a peer's record at <paramref name="now"/>. Returns false if the peer has no record.</summary>
     public bool Renew(in PeerId peer, ulong now)
     {
         if (!_slots.TryGetValue(peer, out var slot))

@@ -5,9 +5,10 @@ namespace Wetware.Membership.Gossip.Broadcast;
 
 /// <summary>
 /// Sends new member records (each node's signed description of itself) to all members over a tree that builds itself (Leitão, Pereira and
-/// Rodrigues, "Epidemic Broadcast Trees", 2007). Neighbours receive records at once over eager links, and later receive digests (short ids
-/// of records) over lazy ones. A node that receives a record twice makes the second link lazy. A node that receives a digest without the
-/// record requests the record, and makes that link eager again. A goodbye is the record with which a member leaves.
+/// Rodrigues, "Epidemic Broadcast Trees", 2007). The link to each neighbour is eager or lazy. An eager link carries the records at once. A
+/// lazy link carries only their digests (short ids of records), after a delay. A node that receives a record twice makes the link of the
+/// second copy lazy. A node that receives a digest without the record requests the record, and makes that link eager again. A goodbye is
+/// the record with which a member leaves.
 /// </summary>
 internal sealed class BroadcastTree(
     GossipOptions options,
@@ -19,8 +20,8 @@ internal sealed class BroadcastTree(
 )
 {
     /// <summary>
-    /// The maximum number of announced records that a node waits for. Records beyond the limit are found later, when two nodes compare
-    /// their member lists.
+    /// The maximum number of records that a node waits for after it has received their digests. Records beyond the limit are found later,
+    /// when two nodes compare their member lists.
     /// </summary>
     private const int MissingMax = 4_096;
 
@@ -164,7 +165,7 @@ internal sealed class BroadcastTree(
         {
             var (_, to, digest) = _held[sent];
             sent++;
-            // Only current records are announced.
+            // Skip a digest whose record was replaced or removed while the digest was held back.
             if (view.Contains(to) && TryGet(digest.Tail, out var record) && digest.Names(record))
             {
                 outbox.Announce(to, digest);

@@ -42,7 +42,9 @@ internal sealed class PeerScores
         Invariant.Check(score.Value is <= 0 and >= Limits.StandingMin);
     }
 
-    /// <summary>Counts a frame from a peer. Returns false if it exceeds the limit.</summary>
+    /// <summary>
+    /// Counts a frame from a peer. If the frame exceeds that peer's rate limit, lowers the peer's score and returns false.
+    /// </summary>
     internal bool TryFrame(ulong tail)
     {
         if (Get(tail).Frames.TryTake(1, TimeOf(_now)))
@@ -61,7 +63,9 @@ internal sealed class PeerScores
     /// <summary>The score of a peer: zero or less.</summary>
     internal double Of(ulong tail) => _peers.TryGetValue(tail, out var score) ? score.Value : 0;
 
-    /// <summary>Advances the time.</summary>
+    /// <summary>
+    /// Lets all scores recover towards zero for the time that has passed, and stops tracking idle peers that have recovered.
+    /// </summary>
     internal void Tick(ulong now)
     {
         var passed = now - Math.Min(now, _now);

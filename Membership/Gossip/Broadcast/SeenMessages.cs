@@ -4,9 +4,9 @@ using Wetware.Core;
 namespace Wetware.Membership.Gossip.Broadcast;
 
 /// <summary>
-/// The recent pub/sub messages, kept to forward them and to detect duplicates. Limited in number and bytes. For deleted messages, the
-/// highest number of each publisher remains, so that an old message is not mistaken for a new one. Invariant: the byte count is the sum of
-/// the sizes.
+/// The recent pub/sub messages, kept to forward them and to detect duplicates. Limited in number and bytes. Each publisher numbers its
+/// messages. When old messages are evicted, the highest evicted number of each publisher is kept, so that an old message is not mistaken
+/// for a new one. Invariant: the byte count is the sum of the sizes.
 /// </summary>
 internal sealed class SeenMessages
 {
@@ -35,8 +35,8 @@ internal sealed class SeenMessages
     }
 
     /// <summary>
-    /// Forgets the highest message number of a publisher that has left. That is safe, because a restarted publisher numbers its messages
-    /// from the current time.
+    /// Forgets the highest message number of a publisher that has left. That is safe, because a restarted publisher derives its first
+    /// number from the wall clock, and so continues above its old numbers.
     /// </summary>
     internal void ForgetOrigin(ulong origin) => _forgotten.Remove(origin);
 

@@ -10,7 +10,8 @@ namespace Wetware.Membership.Gossip.Broadcast;
 internal sealed class TopicTree(GossipOptions options, Rings rings, Links links, SendQueue outbox, GossipCounters counters)
 {
     /// <summary>
-    /// How many times an announced message is requested before the node gives up. Delivery is at most once, not at least once.
+    /// How many times the node requests a message that a neighbour has announced by its id. After that, the node gives up, because delivery
+    /// is not guaranteed.
     /// </summary>
     private const int TriesMax = 6;
 

@@ -2,9 +2,9 @@ namespace Wetware.Membership.Gossip.Pex;
 
 /// <summary>
 /// Peer sampling for a member of a cluster. The node remembers a random sample of peers, including unreachable ones, and across restarts.
-/// It contacts them from time to time, so that separated parts of a cluster find each other again after any time. A node without reachable
-/// members contacts all of them. Two members exchange parts of their samples in gossip packets, with short ids instead of whole records
-/// where possible. If the sample has room, random members are added.
+/// It contacts them from time to time, so that separated parts of a cluster find each other again after any time. A node that knows no live
+/// member contacts all the peers in its sample. Two members exchange parts of their samples in gossip packets, with short ids instead of
+/// whole records where possible. If the sample has room, random members are added.
 /// </summary>
 internal sealed class MemberSampling(NodeState state, OwnRecord own)
 {
@@ -67,8 +67,8 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
     }
 
     /// <summary>
-    /// The signed record for one received entry; null if the entry is unusable. If the peer is a current member, returns this node's own
-    /// record of it, which is verified.
+    /// The signed record for one received entry; null if the entry is unusable. If the peer is a current member, returns the copy in this
+    /// node's member list, which is already verified.
     /// </summary>
     private SignedRecord? Resolve(ulong from, in Sample sample)
     {

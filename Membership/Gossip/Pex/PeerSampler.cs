@@ -5,8 +5,8 @@ namespace Wetware.Membership.Gossip.Pex;
 
 /// <summary>
 /// The peer-sampling service of one node, without I/O. From time to time, it exchanges a few records (peers' signed descriptions of
-/// themselves) with a peer of its sample. The result is a random sample of all peers. Each side chooses its records before it adds those of
-/// the other. All input must have been authenticated. At most one exchange that this node started is open at a time.
+/// themselves) with a peer of its sample. The result is a random sample of all peers. Each side chooses the records to send before it adds
+/// the received ones to its sample. All input must have been authenticated. At most one exchange that this node started is open at a time.
 /// </summary>
 internal sealed class PeerSampler
 {
@@ -89,7 +89,7 @@ internal sealed class PeerSampler
     }
 
     /// <summary>
-    /// Records that a peer was contacted. The next peer is contacted only after this one has responded, or after the timeout.
+    /// Starts waiting for a peer's answer. If the peer has not responded when the next exchange is due, this exchange counts as lost.
     /// </summary>
     internal void Await(ulong to, ulong now)
     {
@@ -151,7 +151,8 @@ internal sealed class PeerSampler
     }
 
     /// <summary>
-    /// Whether the records are valid: at most half the size of a sample, and only the sender's own record has a hop count of zero.
+    /// Whether the records are valid: there are at most half as many as a sample holds, and only the sender's own record has a hop count
+    /// (its age in exchanges) of zero.
     /// </summary>
     private bool IsHonest(ulong from, List<PexEntry> given)
     {

@@ -9,12 +9,12 @@ public sealed record PexOptions
     /// <summary>The default values.</summary>
     public static PexOptions Default { get; } = new();
 
-    /// <summary>How many records a node keeps.</summary>
+    /// <summary>The size of the sample: how many records a node keeps.</summary>
     public int View { get; init; } = 32;
 
     /// <summary>
-    /// How many records a node sends in an exchange, besides its own. When the sample is full, the sent records are removed first, so they
-    /// are swapped rather than copied.
+    /// How many records a node sends in an exchange, besides its own. If the received records overfill the sample, the sent ones are the
+    /// first to be removed, so they are swapped rather than copied.
     /// </summary>
     public int Swap { get; init; } = 10;
 

@@ -5,10 +5,11 @@ namespace Wetware.Membership.Gossip.Pex;
 
 /// <summary>
 /// A small random sample of all peers, and the rules by which two samples are mixed. It is the view of a peer-sampling service (Jelasity,
-/// Voulgaris, Guerraoui, Kermarrec and van Steen, "Gossip-based peer sampling", 2007) of the swapping kind: the records that were sent are
-/// removed first, so records move and do not multiply. As in the Go implementation of Wetware, the few oldest records are protected. They
-/// belong to peers that have been silent for long. If a network is split for a long time, only they refer to the other side. Invariant: at
-/// most <see cref="PexOptions.View"/> records, at most one per peer, none of this node.
+/// Voulgaris, Guerraoui, Kermarrec and van Steen, "Gossip-based peer sampling", 2007) of the swapping kind: when received records overfill
+/// the sample, those that were sent in return are the first to be removed, so records move and do not multiply. As in the Go implementation
+/// of Wetware, the few oldest records are protected. They belong to peers that have been silent for long. If a network is split for a long
+/// time, only they refer to the other side. Invariant: at most <see cref="PexOptions.View"/> records, at most one per peer, none of this
+/// node.
 /// </summary>
 internal sealed class PexView(PexOptions options, ulong self)
 {
@@ -28,7 +29,8 @@ internal sealed class PexView(PexOptions options, ulong self)
     internal bool Contains(ulong tail) => IndexOf(tail) >= 0;
 
     /// <summary>
-    /// Adds a record. Returns false if the sample is full, if the record is too long, or if it is not newer than the peer's current one.
+    /// Adds a record. Returns false if the sample is full, if the record is too long, or if the sample already has a record of that peer
+    /// that is at least as recent.
     /// </summary>
     internal bool TryAdd(in PexEntry entry) => (_entries.Count < options.View || Contains(entry.Record.Tail)) && Take(in entry);
 
@@ -45,7 +47,10 @@ internal sealed class PexView(PexOptions options, ulong self)
         }
     }
 
-    /// <summary>Marks a peer as unreachable: its record counts as the oldest, which is kept and not sent.</summary>
+    /// <summary>
+    /// Marks a peer as unreachable: its record becomes the oldest. So it is protected from removal, and is sent only if there are too few
+    /// others.
+    /// </summary>
     internal void Silence(ulong tail)
     {
         var at = IndexOf(tail);

@@ -18,7 +18,9 @@ internal sealed class FrameSeal : IDisposable
     /// <summary>The size in bytes of a public session key and its one-byte number.</summary>
     internal const int SessionBytes = 1 + SessionKey.PublicBytes;
 
-    /// <summary>The highest number of a session key. The next key has number one again.</summary>
+    /// <summary>
+    /// The highest number (epoch) of a session key. Each rotation raises the number, and after this value it wraps around to one.
+    /// </summary>
     internal const byte EpochMax = 15;
 
     /// <summary>
@@ -37,9 +39,9 @@ internal sealed class FrameSeal : IDisposable
     private ulong _settlesAt;
     private ulong _sent;
 
-    /// <param name="key">This peer's identity; the caller still owns it.</param>
+    /// <param name="key">This peer's private identity key; the caller still owns it.</param>
     /// <param name="ns">The cluster's name, which secrets depend on.</param>
-    /// <param name="server">The random id of this run of the peer's process.</param>
+    /// <param name="server">The id of this run of the peer's process. It determines the number of the first session key.</param>
     internal FrameSeal(PeerKey key, string ns, ServerId server)
     {
         (_key, _self, _purpose) = (key, key.Peer.Tail, Encoding.UTF8.GetBytes("ww-frame/" + ns));
@@ -95,8 +97,8 @@ internal sealed class FrameSeal : IDisposable
     }
 
     /// <summary>
-    /// Marks the secret shared with a dead member as unconfirmed. The member may have changed its keys, so the next introduction must not
-    /// rely on the secret.
+    /// Stops assuming that a dead member knows the secret that it shared with this node. The member may have changed its keys, so the next
+    /// frame with this node's record is sent as an introduction.
     /// </summary>
     internal void Doubt(SignedRecord dead, ulong now)
     {

@@ -70,7 +70,7 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
     }
 
     /// <summary>
-    /// Reads the claimed peer and number of a heartbeat without checking its signature. Returns false if it is malformed.
+    /// Reads the claimed peer, run id and sequence number of a heartbeat without checking its signature. Returns false if it is malformed.
     /// </summary>
     internal bool TryPeek(ReadOnlySpan<byte> envelope, out PeerId peer, out ServerId server, out ulong seq)
     {
@@ -103,7 +103,9 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
     /// Opens a sealed heartbeat. Returns false if it is malformed, exceeds the limits, or was not signed by the peer that it names.
     /// </summary>
     /// <param name="envelope">The sealed bytes; copied.</param>
-    /// <param name="known">The known profile of the peer. It is reused if it has not changed.</param>
+    /// <param name="known">
+    /// The peer's profile from its previous record, or null. The same object is reused if the profile has not changed.
+    /// </param>
     /// <param name="record">The record.</param>
     internal bool TryOpen(ReadOnlySpan<byte> envelope, Profile? known, [NotNullWhen(true)] out SignedRecord? record)
     {

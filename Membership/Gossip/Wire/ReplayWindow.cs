@@ -5,11 +5,11 @@ namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
 /// Detects replayed packets by their sequence numbers. It stores the highest number and a bitmap of those shortly below it (as in RFC 4303,
-/// section 3.4.3). Lower numbers count as repetitions.
+/// section 3.4.3). Numbers below that window count as replays.
 /// </summary>
 internal struct ReplayWindow
 {
-    /// <summary>How far below the highest number a new one may be.</summary>
+    /// <summary>The size of the window. A number that is at least this far below the highest one is rejected.</summary>
     internal const int Width = 1024;
 
     private ulong _highest;

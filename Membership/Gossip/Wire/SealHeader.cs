@@ -6,11 +6,15 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
-/// The plain-text header of a frame (gossip packet): its sender, the keys and its number. It is authenticated, but not encrypted.
+/// The plain-text header of a frame (gossip packet): its sender, the numbers of the keys with which it is encrypted, and its sequence
+/// number. Each peer has a permanent identity key, and a temporary session key whose number changes at each rotation. The header is
+/// authenticated, but not encrypted.
 /// </summary>
 internal readonly ref struct SealHeader
 {
-    /// <summary>The kind of an unencrypted frame. It is allowed only on connections, which have their own security.</summary>
+    /// <summary>
+    /// The kind of an unencrypted frame. Such a frame is allowed only on a connection, which has its own security, and never as a datagram.
+    /// </summary>
     internal const byte Open = 1;
 
     /// <summary>The kind of a frame that is encrypted ("sealed") with the session keys of both peers.</summary>
@@ -30,7 +34,7 @@ internal readonly ref struct SealHeader
     /// </summary>
     internal byte Keys { get; private init; }
 
-    /// <summary>The sender's session key, if the frame introduces it.</summary>
+    /// <summary>The sender's public session key, preceded by its number; empty unless the kind is <c>Introducing</c>.</summary>
     internal ReadOnlySpan<byte> Session { get; private init; }
 
     /// <summary>The last 64 bits of the sender's peer id.</summary>
@@ -38,7 +42,7 @@ internal readonly ref struct SealHeader
 
     internal ulong Number { get; private init; }
 
-    /// <summary>The length of the header.</summary>
+    /// <summary>The length of the header in bytes.</summary>
     internal int Length { get; private init; }
 
     /// <summary>Writes the header of a frame that is not sealed.</summary>
@@ -50,7 +54,9 @@ internal readonly ref struct SealHeader
         output.Advance(1 + sizeof(ulong));
     }
 
-    /// <summary>Writes a header; with a session key if the frame introduces it.</summary>
+    /// <summary>
+    /// Writes the header of an encrypted frame. Its kind is <c>Sealed</c> if <c>session</c> is empty, and <c>Introducing</c> otherwise.
+    /// </summary>
     internal static void Write(IBufferWriter<byte> output, byte keys, ReadOnlySpan<byte> session, ulong from, ulong number)
     {
         Invariant.Check(session.Length is 0 or FrameSeal.SessionBytes);

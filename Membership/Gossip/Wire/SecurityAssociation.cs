@@ -10,7 +10,7 @@ namespace Wetware.Membership.Gossip.Wire;
 /// window. Owns its cipher.
 /// </summary>
 /// <param name="theirs">The other peer's session key; empty if its identity key was used.</param>
-/// <param name="secret">32 bytes.</param>
+/// <param name="secret">The shared secret of 32 bytes, which is the AES-GCM key.</param>
 internal sealed class SecurityAssociation(byte[] theirs, byte[] secret) : IDisposable
 {
     private readonly AesGcm _cipher = new(secret, FrameSeal.TagBytes);
@@ -21,14 +21,14 @@ internal sealed class SecurityAssociation(byte[] theirs, byte[] secret) : IDispo
     /// <summary>Whether a received frame was decrypted with this secret, which proves that the other peer has the secret too.</summary>
     internal bool IsMutual { get; set; }
 
-    /// <summary>Encrypts a frame behind its header.</summary>
+    /// <summary>Encrypts a frame, and appends it and its authentication tag to the header in <c>output</c>.</summary>
     /// <param name="number">The frame's number, a part of the nonce. This peer must never repeat it with the same secret.</param>
     /// <param name="isUpper">
     /// Whether the sender has the higher id of the two peers, by the last 64 bits. It is part of the nonce, so the two directions never use
     /// the same nonce.
     /// </param>
     /// <param name="plain">The frame.</param>
-    /// <param name="output">Holds the header.</param>
+    /// <param name="output">Must already contain the header, which is authenticated but not encrypted.</param>
     internal void Seal(ulong number, bool isUpper, ReadOnlySpan<byte> plain, ArrayBufferWriter<byte> output)
     {
         Span<byte> nonce = stackalloc byte[12];
