@@ -124,7 +124,8 @@ internal static class Commands
         using var notice = WaitNotice.Begin(parsed.CommandResult);
         return await OnceAsync().ConfigureAwait(false);
 
-        // Mark the command as blocking until its first await: up to there, it reads local files and ignores its token.
+        // Mark the command as blocking until its first await: up to there, it reads local files and ignores its cancellation token. The
+        // mark lets a signal such as Ctrl+C end the process if such a read hangs.
         [SuppressMessage("Usage", "MA0100", Justification = "The scope ends at the first await on purpose.")]
         Task<int> OnceAsync()
         {

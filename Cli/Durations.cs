@@ -69,7 +69,7 @@ internal static class Durations
             CustomParser = result => SharedOptions.Read(name, result, static text => DateText.Parse(text, DateTimeStyles.AssumeLocal)),
         };
 
-    /// <returns>Null after an error.</returns>
+    /// <returns>The duration; null if the text is invalid, in which case an error has been added to the result.</returns>
     private static TimeSpan? Parse(string name, ArgumentResult result) =>
         SharedOptions.Read(name, result, static text =>
             DurationText.Parse(text) is { Ticks: >= 0 } time ? time : throw new ValueException("a duration of 0 or more, such as 90s", text)

@@ -20,12 +20,14 @@ internal static class ExitCode
     /// <summary>The node knows no leader.</summary>
     public const int NoQuorum = 5;
 
-    /// <summary>A check of a history has reached its limit of time or memory.</summary>
+    /// <summary>
+    /// <c>ww check</c> could not decide whether a history is linearizable, for example because it reached its limit of time or memory.
+    /// </summary>
     public const int Undecided = 6;
 
     /// <summary>A crawl has lost pages, or its rows have failed a check, so its output is not complete.</summary>
     public const int Incomplete = 7;
 
-    /// <summary>The user interrupted the command, as shells report SIGINT.</summary>
+    /// <summary>The user interrupted the command. Shells report the same code for a process that SIGINT has ended.</summary>
     public const int Interrupted = 130;
 }

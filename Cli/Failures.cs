@@ -11,7 +11,7 @@ namespace Wetware.Cli;
 /// <summary>Distinguishes failures that a user can fix from bugs, and explains them in one line.</summary>
 internal static class Failures
 {
-    /// <summary>The explanation; null for a bug, which must be printed completely.</summary>
+    /// <summary>The one-line explanation; null for a bug, whose exception must be printed with its stack trace.</summary>
     public static string? Explain(Exception failure) =>
         failure switch
         {

@@ -10,10 +10,16 @@ internal sealed class Interruption : IDisposable
 {
     private const int SignalExit = 128;
 
-    /// <summary>The seconds that a node gets after a signal to hand its work over, before the process is ended.</summary>
+    /// <summary>
+    /// The seconds that a command which stops slowly gets after a signal, before the process is ended. A node uses them to hand its work
+    /// over to other nodes.
+    /// </summary>
     private const int NodeSecondsMax = 30;
 
-    /// <summary>The seconds that a client gets after a signal to ack the messages that it has printed, and to store its position.</summary>
+    /// <summary>
+    /// The seconds that any other command gets after a signal, before the process is ended. A queue consumer uses them to ack the messages
+    /// that it has printed, and to store its read position.
+    /// </summary>
     private const int ClientSecondsMax = 10;
 
     /// <summary>The number of blocking calls in progress. The next field counts those that have ended.</summary>
@@ -25,7 +31,7 @@ internal sealed class Interruption : IDisposable
     private readonly bool _stopsSlowly;
     private Timer? _late;
 
-    /// <param name="stopsSlowly">Whether the command must stop nodes or a child process gracefully.</param>
+    /// <param name="stopsSlowly">Whether the command stops slowly, because it must shut down nodes or a child process gracefully.</param>
     public Interruption(bool stopsSlowly)
     {
         _stopsSlowly = stopsSlowly;
@@ -44,7 +50,8 @@ internal sealed class Interruption : IDisposable
     public CancellationToken Token => _cancellation.Token;
 
     /// <summary>
-    /// Marks a blocking call that cannot be cancelled. If the call is still blocked a second after a signal, the process is ended.
+    /// Marks a blocking call that cannot be cancelled. If the call is still blocked a second after a signal, the process is ended, unless
+    /// the command stops slowly.
     /// </summary>
     public static BlockingCall Blocking()
     {

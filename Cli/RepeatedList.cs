@@ -5,7 +5,9 @@ using Wetware.Core;
 
 namespace Wetware.Cli;
 
-/// <summary>The option <c>--watch</c> of all lists that have no stream of changes: the command runs every second.</summary>
+/// <summary>
+/// The option <c>--watch</c> for listing commands that cannot stream changes from a node. It runs the command again every second.
+/// </summary>
 internal static class RepeatedList
 {
     private static readonly Option<bool> s_watch = new("--watch", "-w")

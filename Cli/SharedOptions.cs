@@ -31,7 +31,7 @@ internal static class SharedOptions
         return option;
     }
 
-    /// <summary>Where to search for peers. Without a value, the default place.</summary>
+    /// <summary>The option <c>--discover</c>, which says where to search for peers. Without a value, the search is on this host.</summary>
     public static Option<string[]> Discover(string description)
     {
         var option = new ListOption("--discover")
@@ -128,8 +128,8 @@ internal static class SharedOptions
         return OldNames.Hide(option, "--group");
     }
 
-    /// <summary>Reads the value of an option in its parser.</summary>
-    /// <returns>Null after an error.</returns>
+    /// <summary>Parses the value of an option. Call it from the option's <c>CustomParser</c>.</summary>
+    /// <returns>The value; null if the text is invalid, in which case an error has been added to the result.</returns>
     public static T? Read<T>(string name, ArgumentResult result, Func<string, T> read)
         where T : struct
     {
@@ -144,7 +144,9 @@ internal static class SharedOptions
         }
     }
 
-    /// <summary>Checks each value of an option together with the command line, so that an error names the option and its source.</summary>
+    /// <summary>
+    /// Checks each value of an option while the command line is parsed, so that an error names the option and its source.
+    /// </summary>
     /// <param name="option">The option.</param>
     /// <param name="check">Throws <see cref="WetwareOptionsException"/> if a value is invalid.</param>
     public static void RefuseBad(Option option, Action<string> check) =>

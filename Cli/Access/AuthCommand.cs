@@ -11,7 +11,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Access;
 
-/// <summary><c>ww auth</c>: manages the key that controls the access to a cluster, and the certificates that it signs.</summary>
+/// <summary><c>ww auth</c>: manages the key of a cluster's certificate authority, and the certificates that this key signs.</summary>
 internal static class AuthCommand
 {
     public static Command Create() =>
@@ -197,8 +197,9 @@ internal static class AuthCommand
     }
 
     /// <summary>
-    /// Checks the peer against the ledger. A new certificate does not replace earlier ones or lift a revocation, and must not go to a peer
-    /// whose account number equals that of another known peer.
+    /// Checks a new certificate against the ledger, which records what the authority has signed. Throws if the peer is revoked, or if it is
+    /// new and has the same account number (32 bits derived from the peer id) as a peer in the ledger. Warns if the peer has a valid
+    /// certificate that defeats a change of roles, because a new certificate does not replace earlier ones.
     /// </summary>
     private static void CheckEarlier(AuthorityLedger ledger, PeerId peer, string[] roles, DateTimeOffset end)
     {

@@ -9,8 +9,8 @@ namespace Wetware.Cli.Access;
 
 /// <summary>
 /// Records what a cluster's certificate authority has signed, in a file next to its key (authority.issued for authority.pem). The file has
-/// one line for each certificate, each revocation, and each peer inherited from the previous key. A line with the key's own id marks the
-/// key as replaced.
+/// one line for each certificate, each revocation, and each peer inherited from the authority's previous key in a key rotation. A line with
+/// the key's own id marks the key as replaced.
 /// </summary>
 /// <param name="key">The path of the authority's key file.</param>
 internal sealed class AuthorityLedger(string key)
@@ -30,8 +30,8 @@ internal sealed class AuthorityLedger(string key)
         Append(certificates.Select(static one => Line(one.Peer, one.End, one.Roles)));
 
     /// <summary>
-    /// Records a revocation. If the revoked id is that of a replaced authority key whose ledger is in the same folder, records it in that
-    /// ledger too.
+    /// Records a revocation. If the revoked id is that of a replaced authority key whose ledger is in the same folder, records the
+    /// revocation in that ledger too.
     /// </summary>
     public void Revoke(PeerId peer)
     {

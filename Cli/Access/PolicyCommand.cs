@@ -13,7 +13,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Access;
 
-/// <summary><c>ww policy</c>: checks, shows and replaces what clients may do.</summary>
+/// <summary><c>ww policy</c>: checks, shows and replaces the access policy, which says what clients may do.</summary>
 internal static class PolicyCommand
 {
     public static Command Create() =>

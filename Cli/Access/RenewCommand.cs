@@ -71,7 +71,8 @@ internal static class RenewCommand
     }
 
     /// <summary>
-    /// Records the certificates in the ledger unless the node denied the request. After a timeout, the node may still have stored them.
+    /// Awaits the delivery of the certificates to a node, and records them in the authority's ledger unless the node denied the request.
+    /// They are recorded after other failures too, because after a timeout the node might have stored them.
     /// </summary>
     private static async Task<T> RecordAsync<T>(AuthorityLedger ledger, List<MembershipCertificate> signed, Task<T> delivery)
     {
@@ -85,8 +86,8 @@ internal static class RenewCommand
     }
 
     /// <summary>
-    /// Selects the peers to renew. A client with an expired certificate is selected only by name, because it may have been left to expire
-    /// on purpose.
+    /// Selects the peers to renew. A client with an expired certificate is selected only if the command line names it, because the operator
+    /// might have let the certificate expire on purpose.
     /// </summary>
     private static List<CertificateHolder> Choose(List<CertificateHolder> holders, PeerId[] named, bool hasClients, DateTimeOffset now) =>
         [

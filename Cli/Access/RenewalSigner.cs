@@ -5,13 +5,13 @@ using Wetware.Core.Identity;
 namespace Wetware.Cli.Access;
 
 /// <summary>
-/// Signs new certificates for the peers that a node lists, but only for those in the authority's ledger. Neither the node's list nor a
-/// signature of an earlier key is trusted: a thief of that key could have issued an operator's certificate, which would then survive the
-/// key rotation.
+/// Signs new certificates for the peers that a node lists, but only for those that are in the authority's ledger or whose last certificate
+/// was signed by the authority's current key. Neither the node's list nor a signature of an earlier authority key is trusted: a thief of
+/// that key could have issued an operator's certificate, which would then survive the key rotation.
 /// </summary>
-/// <param name="authority">The key.</param>
+/// <param name="authority">The private key of the cluster's certificate authority, which signs the new certificates.</param>
 /// <param name="ns">The cluster's name.</param>
-/// <param name="ledger">What this key and those before it have signed.</param>
+/// <param name="ledger">The record of what the authority's current and earlier keys have signed.</param>
 /// <param name="end">The expiry of the new certificates.</param>
 internal sealed class RenewalSigner(PeerKey authority, string ns, AuthorityLedger ledger, DateTimeOffset end)
 {

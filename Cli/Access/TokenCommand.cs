@@ -7,7 +7,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Access;
 
-/// <summary><c>ww auth token</c>: a login for the HTTP ports of a cluster.</summary>
+/// <summary><c>ww auth token</c>: prints a signed token with which a client logs in at the HTTP ports of a cluster.</summary>
 internal static class TokenCommand
 {
     private const int DaysMax = 3650;

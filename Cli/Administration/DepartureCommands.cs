@@ -143,8 +143,9 @@ internal static class DepartureCommands
     }
 
     /// <summary>
-    /// Returns the effects to show before a drain. A real drain waits through an election and reports what has not moved. So unless this is
-    /// a dry run, a transient failure is only a warning, and the effects of kind NotMoved are left out.
+    /// Returns the predicted effects to show before a member is drained or replaced. Unless this is a dry run, a transient failure of the
+    /// prediction is only a warning, because the real change waits through an election. Effects of kind NotMoved are then left out too,
+    /// because a real drain reports at its end what has not moved.
     /// </summary>
     private static async Task<Assessment> PlanAsync(Task<Assessment> assessing, bool isDry)
     {

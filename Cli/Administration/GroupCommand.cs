@@ -10,7 +10,9 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Cli.Administration;
 
-/// <summary><c>ww group</c>: shows, adds, splits and moves placement groups.</summary>
+/// <summary>
+/// <c>ww group</c>: shows, adds, splits and moves placement groups, which are shards: Raft groups with their own queues and keys.
+/// </summary>
 internal static class GroupCommand
 {
     public static Command Create() =>

@@ -5,7 +5,10 @@ using Wetware.Cli.ConsoleIO;
 
 namespace Wetware.Cli.Administration;
 
-/// <summary><c>ww group recover</c> and <c>drop</c>: continue a placement group that has lost its majority.</summary>
+/// <summary>
+/// <c>ww group recover</c> and <c>drop</c>: bring a placement group (a shard) back into service after it has lost the majority of its
+/// voters. <c>recover</c> keeps the data of the best remaining replica, and <c>drop</c> leaves the group empty.
+/// </summary>
 internal static class GroupRecoveryCommands
 {
     public static Command Recover() =>

@@ -8,7 +8,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Cli.Administration;
 
-/// <summary>The commands of <c>ww machine</c> that change a machine.</summary>
+/// <summary>The commands of <c>ww machine</c> that change an application's replicated state machine.</summary>
 internal static class MachineChanges
 {
     /// <summary>Makes a change, and returns what to print.</summary>

@@ -22,7 +22,7 @@ internal static class MachineCommand
             MachineChanges.Accept(),
         };
 
-    /// <summary>The lines of the list, with a header.</summary>
+    /// <summary>Formats the machines as the lines of a table, with a header.</summary>
     public static IEnumerable<string> Table(IReadOnlyList<MachineInfo> machines)
     {
         string[][] rows =

@@ -10,7 +10,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Cli.Administration;
 
-/// <summary><c>ww member</c>: shows and changes the members of the consensus.</summary>
+/// <summary><c>ww member</c>: shows and changes the cluster's Raft members, which are its voters and learners.</summary>
 internal static class MemberCommand
 {
     public const string Named = "A member's name or peer id, or the start of one. 'ww member ls' lists both.";

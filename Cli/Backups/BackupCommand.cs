@@ -125,7 +125,7 @@ internal static class BackupCommand
         }
     }
 
-    /// <summary>Gives the client time to notice the loss of its node, and to find another one.</summary>
+    /// <summary>Gives the client time to notice the loss of its node, and to find another one. Returns whether it is connected.</summary>
     private static async Task<bool> UntilConnectedAsync(WetwareClient client, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Jitter is off, because it could shorten the first delay, and the client needs all of that time to notice the loss.

@@ -5,15 +5,17 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Cli.Backups;
 
-/// <summary>Writes <c>FILE.ID.partial</c>. Only a complete and verified backup gets the final name.</summary>
+/// <summary>
+/// Writes a backup to <c>FILE.ID.partial</c>, where ID is the backup's id. Renames it to <c>FILE</c> only when it is complete and verified.
+/// </summary>
 internal sealed class FileTarget : IBackupTarget
 {
     private const string Suffix = ".partial";
     private const int IdChars = 16;
 
     /// <summary>
-    /// The maximum age of a partial file that is resumed. Without a limit, a scheduled backup could resume a backup that failed long ago,
-    /// and deliver its outdated state.
+    /// A partial file that was last written longer ago than this is deleted instead of resumed. Without a limit, a scheduled backup could
+    /// resume a backup that failed long ago, and deliver its outdated state.
     /// </summary>
     private static readonly TimeSpan s_resumedWithin = TimeSpan.FromMinutes(10);
 

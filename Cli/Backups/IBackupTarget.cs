@@ -15,12 +15,12 @@ internal interface IBackupTarget : IDisposable
     string Advice { get; }
 
     /// <summary>Starts or continues a backup.</summary>
-    /// <returns>The number of its bytes that are already there.</returns>
+    /// <returns>The number of the backup's bytes that this target already has. The copy continues at that offset.</returns>
     long Begin(RemoteBackup backup);
 
     ValueTask WriteAsync(byte[] piece, CancellationToken cancellationToken);
 
     /// <summary>Called after the last piece.</summary>
-    /// <returns>Whether the backup is known to be stored.</returns>
+    /// <returns>Whether the backup is known to be stored durably. If so, the node is told that it can release its own copy.</returns>
     bool End(RemoteBackup backup);
 }

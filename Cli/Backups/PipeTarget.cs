@@ -5,7 +5,8 @@ using Wetware.Client;
 namespace Wetware.Cli.Backups;
 
 /// <summary>
-/// Writes a backup to standard output. The command cannot know how many bytes were stored, so the user must give that number to resume.
+/// Writes a backup to standard output. The command cannot know how many bytes the reader of that output has stored, so the user must give
+/// that number to resume.
 /// </summary>
 internal sealed class PipeTarget(ulong id, long written) : IBackupTarget
 {

@@ -8,7 +8,7 @@ using Wetware.Core.Multiformats;
 
 namespace Wetware.Cli.Blobs;
 
-/// <summary><c>ww blob</c>: content by its id.</summary>
+/// <summary><c>ww blob</c>: stores and fetches blobs, which are files that are addressed by the hash of their content.</summary>
 internal static class BlobCommand
 {
     private const int DefaultReplicas = 3;

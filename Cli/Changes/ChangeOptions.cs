@@ -11,7 +11,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Cli.Changes;
 
-/// <summary>The options of a command that shows its effects first: <c>--dry-run</c>, and the flag that confirms critical ones.</summary>
+/// <summary>
+/// The options of a command that shows the predicted effects of a change before it makes the change: <c>--dry-run</c>, and a confirmation
+/// flag such as <c>--force</c>. A change with a critical effect is called dangerous, and needs that flag.
+/// </summary>
 internal sealed class ChangeOptions
 {
     private readonly Option<bool> _dry = new("--dry-run") { Description = "Print the effects, and change nothing." };
@@ -30,7 +33,10 @@ internal sealed class ChangeOptions
         }
     }
 
-    /// <summary>The kind of critical effect that refuses the change even with the confirmation flag; null for none.</summary>
+    /// <summary>
+    /// The kind of critical effect for which the node refuses the change even with the confirmation flag; null for none. It only affects
+    /// the last line that a dry run prints.
+    /// </summary>
     public EffectKind? Forbids { get; init; }
 
     public static ConfirmationFlag Force(string what) => new($"Do it even if {what}.", "--force");
@@ -48,7 +54,7 @@ internal sealed class ChangeOptions
 
     /// <summary>
     /// Shows the effects of a change that the node itself refuses if it is dangerous. A dangerous, unconfirmed change is sent without
-    /// showing them, so that the node reports the refusal.
+    /// showing its effects, so that the node reports the refusal.
     /// </summary>
     /// <returns>Whether to send the change.</returns>
     public async Task<bool> ShowAsync(ParseResult parsed, Task<Assessment> assessing)
@@ -83,7 +89,8 @@ internal sealed class ChangeOptions
         Require(parsed, await AwaitAsync(parsed, assessing));
 
     /// <summary>
-    /// Shows the effects of a deletion, and requires the confirmation flag if one is critical. The node makes no such check for a deletion.
+    /// Shows the effects of a deletion, and requires the confirmation flag if an effect is critical. The node makes no such check for a
+    /// deletion.
     /// </summary>
     /// <returns>Whether to send the change.</returns>
     /// <exception cref="CommandException">An effect is critical, and not confirmed.</exception>

@@ -7,8 +7,8 @@ using Wetware.Host.Platform.Settings;
 namespace Wetware.Cli.Configuration;
 
 /// <summary>
-/// Fills the options that a command line leaves unset from the environment, and then from the file of <c>--config</c>. They are parsed like
-/// options on the command line, so that all options are checked in one place.
+/// Fills the options that a command line leaves unset from the environment, and then from the file of <c>--config</c>. The added values are
+/// parsed like options on the command line, so that all options are checked in one place.
 /// </summary>
 internal sealed class Completion
 {
@@ -52,11 +52,13 @@ internal sealed class Completion
         };
 
     /// <summary>Completes a command line.</summary>
-    /// <param name="line">What the user has typed. The other options are added to it.</param>
+    /// <param name="line">What the user has typed. The options from the environment and from files are added to it.</param>
     /// <param name="parsed">The result of parsing it.</param>
-    /// <param name="configurable">Returns the options of all commands that can be configured elsewhere. Called only if needed.</param>
+    /// <param name="configurable">
+    /// Returns the options, of any command, that the environment or a configuration file may set. Called only if needed.
+    /// </param>
     /// <exception cref="WetwareOptionsException">A file cannot be used, or a value is invalid.</exception>
-    /// <exception cref="UsageException">A variable is not valid text.</exception>
+    /// <exception cref="UsageException">An environment variable is not valid text.</exception>
     public static Completion Of(CommandLine line, ParseResult parsed, Func<IEnumerable<Option>> configurable)
     {
         var known = new Lazy<HashSet<string>>(() =>
@@ -74,8 +76,8 @@ internal sealed class Completion
         Fill(option => file.FirstOrDefault(value => value.Name == Name(option)));
         return new Completion(origins.Count == 0 && line.ArgumentCount == typed ? parsed : line.Parse(), known, origins);
 
-        // Fills the unset options from one source. That source may set two options that exclude each other, because a node and its clients
-        // can share one configuration file.
+        // Fills the unset options from one source, except those that conflict with an option that is already set. A single source is
+        // allowed to set two options that exclude each other, because a node and its clients can share one configuration file.
         void Fill(Func<Option, GivenValue?> source)
         {
             var open = line.Command.Options.Where(option =>
@@ -95,8 +97,8 @@ internal sealed class Completion
     }
 
     /// <summary>
-    /// Checks that every variable with this program's prefix belongs to an option. Other programs may use the same prefix, so only 'ww
-    /// config' checks this.
+    /// Checks that every environment variable that starts with <c>WW_</c> belongs to an option. Other programs may use the same prefix, so
+    /// only 'ww config' checks this.
     /// </summary>
     /// <exception cref="WetwareOptionsException">A variable does not belong to an option. The message names the first one.</exception>
     public void CheckVariables()
@@ -111,7 +113,7 @@ internal sealed class Completion
         }
     }
 
-    /// <summary>The source of an option: a variable or a line of a file; null if neither.</summary>
+    /// <summary>The environment variable or the line of a file that has set an option; null if neither has.</summary>
     public string? OriginOf(Option option) => _origins.GetValueOrDefault(Name(option));
 
     /// <summary>The variable or file line that supplied the invalid value; null if the value came from the command line.</summary>

@@ -22,10 +22,10 @@ internal sealed class ConfigurationFile
 
     /// <summary>Reads a file whole.</summary>
     /// <param name="path">The path of the file.</param>
-    /// <param name="known">The known options.</param>
-    /// <param name="option">The option that names the file.</param>
+    /// <param name="known">The names of the options that the file may set, without the leading dashes.</param>
+    /// <param name="option">The command-line option that named the file, for error messages.</param>
     /// <exception cref="WetwareOptionsException">
-    /// The file cannot be read, or a line is invalid. The message names the first one.
+    /// The file cannot be read, or a line is invalid. The message names the first invalid line.
     /// </exception>
     public static IReadOnlyList<GivenValue> Read(string path, IReadOnlyCollection<string> known, string option = "--config")
     {

@@ -6,7 +6,7 @@ using Wetware.Client.Identity;
 
 namespace Wetware.Cli.Configuration;
 
-/// <summary><c>ww context</c>: remembers how to connect to clusters.</summary>
+/// <summary><c>ww context</c>: manages contexts, which are saved, named sets of connection options.</summary>
 internal static class ContextCommand
 {
     public static Command Create() =>

@@ -5,7 +5,9 @@ using Wetware.Core.Files;
 
 namespace Wetware.Cli.Configuration;
 
-/// <summary>The user's named sets of connection options. Each is a configuration file, and a further file names the current one.</summary>
+/// <summary>
+/// The user's contexts, which are named sets of connection options. Each is a configuration file, and a further file names the current one.
+/// </summary>
 internal static class Contexts
 {
     /// <summary>Chooses a context for one command.</summary>

@@ -8,7 +8,7 @@ using Wetware.Wasmtime;
 
 namespace Wetware.Cli.Configuration;
 
-/// <summary>The options of a node as options of a command: one for each setting of <see cref="WetwareOptions"/>.</summary>
+/// <summary>The command-line options that configure a node: one for each setting of <see cref="WetwareOptions"/>.</summary>
 internal sealed class NodeOptions
 {
     private readonly WetwareOptions _defaults;

@@ -26,7 +26,7 @@ internal sealed class ConnectOptions
 
     public IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _crypto, _timeout, Contexts.Option];
 
-    /// <summary>The options of a command; null if it connects to no node.</summary>
+    /// <summary>The connection options that were added to a command; null if the command connects to no node.</summary>
     public static ConnectOptions? Of(Command command) => s_added.TryGetValue(command, out var options) ? options : null;
 
     /// <summary>Adds the options to a command.</summary>

@@ -9,7 +9,7 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli.Connections;
 
-/// <summary>Connects a command to a cluster, as often as necessary.</summary>
+/// <summary>Opens a command's connections to a cluster. A command can use it again to reconnect.</summary>
 internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<string> discover, WetwareClientOptions options)
 {
     private IReadOnlyList<string>? _found;
@@ -26,7 +26,8 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
     public string Namespace => options.Namespace;
 
     /// <summary>
-    /// A copy of this connector that logs in with the key of the cluster's certificate authority, which needs no operator's certificate.
+    /// A copy of this connector that logs in with the key of the cluster's certificate authority, so that the user needs no operator's
+    /// certificate.
     /// </summary>
     public Connector AsAuthority(PeerKey authority) => new(addresses, discover, CertificateRenewal.LogInAs(authority, options));
 

@@ -29,7 +29,7 @@ internal sealed class NodeNames(ClusterRecord[] records)
             ? found
             : null;
 
-    /// <summary>The server id of a peer; null if the peer is not among the running nodes.</summary>
+    /// <summary>The server id of a peer, which identifies one run of that node; null if the peer is not among the running nodes.</summary>
     public string? ServerOf(PeerId peer) => Array.Find(records, one => one.Peer == peer)?.Server.ToString();
 
     /// <summary>The name of a node; its server id if it is not known.</summary>

@@ -67,7 +67,7 @@ internal static class RequestTimeout
                     throw Late(timeout, failure, cancellationToken);
                 }
 
-                // The timeout does not include the processing of a part.
+                // Stop the timeout while the caller processes the item.
                 limit.CancelAfter(Timeout.InfiniteTimeSpan);
                 yield return items.Current;
             }

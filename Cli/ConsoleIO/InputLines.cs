@@ -11,7 +11,7 @@ internal static class InputLines
     /// <summary>
     /// Returns the lines in batches, one for each read. So a file comes in large batches, and a typed line comes at once.
     /// </summary>
-    /// <exception cref="CommandException">A line is longer than any message.</exception>
+    /// <exception cref="CommandException">A line is longer than the maximum size of a queue message.</exception>
     public static async IAsyncEnumerable<List<byte[]>> ReadAsync([EnumeratorCancellation] CancellationToken stop)
     {
         using var input = StandardInput.Open();

@@ -31,7 +31,7 @@ internal sealed class ProgressLine : IDisposable
     {
         if (_isTerminal)
         {
-            // Turn off the "waiting for" notice, which would otherwise be printed into the progress line.
+            // Turn off the command's general "waiting for" notice, which would otherwise be printed into the progress line.
             WaitNotice.EndForCommand();
 
             // Turn off line wrapping for this text, so that the number of terminal rows to erase later is known.

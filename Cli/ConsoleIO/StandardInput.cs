@@ -32,7 +32,7 @@ internal static partial class StandardInput
 
     /// <summary>Reads one message or value, up to the end of an input.</summary>
     /// <exception cref="CommandException">
-    /// The input is larger than the largest message. Reading stops there, because an input can be endless.
+    /// The input is larger than the maximum size of a queue message. Reading stops there, because an input can be endless.
     /// </exception>
     public static async Task<byte[]> ReadAllAsync(Stream input, CancellationToken stop)
     {

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Cli.ConsoleIO;
 
-/// <summary>Writes to standard output and error on Linux and macOS, with the errors that <see cref="Console"/> hides.</summary>
+/// <summary>Writes to standard output and error on Linux and macOS, and reports the errors that <see cref="Console"/> hides.</summary>
 internal static partial class UnixConsole
 {
     // POLLOUT, EINTR, and EAGAIN of Linux and macOS.
@@ -11,7 +11,7 @@ internal static partial class UnixConsole
     private const int AgainLinux = 11;
     private const int AgainMac = 35;
 
-    /// <summary>Whether a write can succeed later.</summary>
+    /// <summary>Whether a write that failed with this errno can succeed when it is repeated.</summary>
     public static bool IsTransient(int error) => error == Interrupted || error == (OperatingSystem.IsLinux() ? AgainLinux : AgainMac);
 
     /// <returns>The bytes written; -1 for an error.</returns>

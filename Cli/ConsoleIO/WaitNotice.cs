@@ -4,7 +4,7 @@ using System.CommandLine.Parsing;
 namespace Wetware.Cli.ConsoleIO;
 
 /// <summary>
-/// Prints what a command is waiting for, on a terminal, after the command has been silent for a second. Each reason is printed once.
+/// Prints what a command is waiting for, on a terminal, once a wait has lasted a second. Each reason is printed once.
 /// </summary>
 internal static class WaitNotice
 {
@@ -36,7 +36,7 @@ internal static class WaitNotice
             ? new Timer(_ => PrintUnlessExact($"'{UsageError.PathOf(command)}' to finish"), null, 1500, 1500)
             : null;
 
-    /// <summary>Turns off the notice for the whole command, because the command shows its own progress.</summary>
+    /// <summary>Turns off the general notice, because the command shows its own progress. Notices with a specific reason stay on.</summary>
     public static void EndForCommand() => Volatile.Write(ref s_showsProgress, true);
 
     private static void PrintUnlessExact(string what)

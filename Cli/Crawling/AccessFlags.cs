@@ -8,7 +8,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>The options of <c>ww crawl</c> for sites with a login, and for one's own site. Error messages never contain a secret.</summary>
+/// <summary>
+/// The options of <c>ww crawl</c> for sites with a login, and those that switch off robots rules or certificate checks for the user's own
+/// site. Error messages never contain a secret.
+/// </summary>
 internal sealed class AccessFlags
 {
     private readonly Option<string[]> _headers = new("--header")
@@ -56,7 +59,7 @@ internal sealed class AccessFlags
     /// <summary>Adds the options to a request, and moves the credentials out of its start URLs.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="request">The request.</param>
-    /// <param name="hasList">Whether further start URLs follow.</param>
+    /// <param name="hasList">Whether <c>--urls</c> or <c>--recrawl</c> supplies more start URLs than the request has.</param>
     /// <exception cref="WetwareOptionsException">An option is invalid.</exception>
     public CrawlRequest Apply(ParseResult parsed, CrawlRequest request, bool hasList)
     {
@@ -115,8 +118,8 @@ internal sealed class AccessFlags
             : throw new WetwareOptionsException($"'{UrlList.WithoutPasswords(text)}' is not a site, such as https://example.org");
 
     /// <summary>
-    /// The origins that get the credentials for a site. Without a scheme, that is https alone, so that no secret is sent in the clear. If
-    /// the site names a port other than 443, it is both http and https.
+    /// The origins that get the credentials for a site. Without a scheme, that is https alone, so that no secret is sent in the clear. If a
+    /// site without a scheme names a port other than 443, both its http and its https origin get them.
     /// </summary>
     private static string[] OriginsOf(string site) =>
         UrlListLayout.HasScheme(site) ? [UrlOf(site).Origin]

@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>A loss that the user accepts, as a count or as a percentage of the total.</summary>
+/// <summary>How many missing or faulty results of a crawl the user accepts, as a count or as a percentage of the total.</summary>
 internal readonly record struct Allowance(decimal Amount, bool IsPercent)
 {
     /// <summary>

@@ -5,14 +5,16 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares, by comparing each
-/// page with its body in the earlier archive or mirror.
+/// page with its body in the archive or mirror that an earlier run of the crawl has written.
 /// </summary>
 internal sealed class BodyChanges(EarlierBodies earlier)
 {
-    /// <summary>The smallest earlier size at which a page that shrinks to a tenth counts as a wall.</summary>
+    /// <summary>A page that shrinks to less than a tenth counts as a wall only if it had at least this many bytes.</summary>
     private const ulong PageBytesMin = 1000;
 
-    /// <summary>The number of pages with different titles that count as walls if they all get the same title.</summary>
+    /// <summary>
+    /// If pages that had at least this many different titles in the earlier run all have the same title in this run, they count as walls.
+    /// </summary>
     private const int TitlesMin = 3;
 
     /// <summary>
@@ -85,6 +87,9 @@ internal sealed class BodyChanges(EarlierBodies earlier)
             ];
     }
 
-    /// <summary>A page with the digests of its body and its title, which are 0 if it has none.</summary>
+    /// <summary>
+    /// A page of this run, its earlier version, and the digests of its new body and title. A digest is 0 if the page has no body or no
+    /// title.
+    /// </summary>
     private sealed record Pair(MissingUrl Page, EarlierBodies.Page Before, long Body, long Title);
 }

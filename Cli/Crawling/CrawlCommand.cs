@@ -8,7 +8,9 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary><c>ww crawl</c>: starts a crawl on the whole cluster or on a node of its own, and follows it to its end.</summary>
+/// <summary>
+/// <c>ww crawl</c>: starts a crawl on the whole cluster or on a node inside this process, and follows the crawl to its end.
+/// </summary>
 internal sealed class CrawlCommand
 {
     private readonly CrawlOptions _what = new();

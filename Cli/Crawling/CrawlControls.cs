@@ -6,7 +6,7 @@ using Wetware.Client;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>The commands below <c>ww crawl</c>, for crawls that exist.</summary>
+/// <summary>The subcommands of <c>ww crawl</c>, which list, show and control existing crawls.</summary>
 internal static class CrawlControls
 {
     public static void AddTo(Command crawl)

@@ -23,7 +23,10 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 
     public OutputFile? Output { get; private set; }
 
-    /// <summary>The rows of the file that the output would replace; null if there is none, or if it has no such rows.</summary>
+    /// <summary>
+    /// The rows of the file that the output would replace; null if there is no such file, or if it cannot be read as CSV or JSON Lines
+    /// rows.
+    /// </summary>
     public EarlierRows? Replaced { get; private set; }
 
     /// <summary>The pages of the archive or mirror that the output would replace; null if there is none.</summary>
@@ -36,7 +39,10 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 
     public static string ListOf(string output) => output + ".missing";
 
-    /// <summary>Fails before anything is fetched if an output cannot be written.</summary>
+    /// <summary>
+    /// Opens the outputs, and reads the earlier ones for comparison. Call it before anything is fetched, so that an output that cannot be
+    /// written fails the command early.
+    /// </summary>
     public async Task OpenAsync(CrawlInputs inputs, CancellationToken stop)
     {
         if (plan.Mirror is not null)
@@ -95,7 +101,7 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 
     /// <summary>
     /// Writes an archived response. Call it after all results. The response is also saved for a retry only if URLs were lost or a check
-    /// failed, because that doubles the disk space; a 404 alone is no reason.
+    /// failed, because saving it doubles the disk space. A 404 does not count as a lost URL.
     /// </summary>
     public void Take(ArchivedResponse response)
     {

@@ -9,8 +9,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Polls a crawl's status until the crawl ends. If a node fails, it continues with another one. It stops when no node has answered for the
-/// length of the timeout.
+/// Polls a crawl's status until the crawl ends. If a node fails, polling continues with another node. It fails when no node has answered
+/// for the length of the timeout.
 /// </summary>
 internal static class CrawlFollower
 {

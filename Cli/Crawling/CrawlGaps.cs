@@ -13,14 +13,14 @@ namespace Wetware.Cli.Crawling;
 internal sealed class CrawlGaps
 {
     /// <summary>
-    /// The most results that the summary reads in addition to those already counted, which takes some seconds. The rest are reported as
-    /// unread.
+    /// The most results that the summary reads in addition to those already counted. Reading this many takes some seconds. The rest are
+    /// reported as unread.
     /// </summary>
     private const int ResultsMax = 1_000_000;
 
     /// <summary>
-    /// The most distinct reasons that are counted separately, because sites and programs choose some of their texts. Further reasons share
-    /// one line.
+    /// The most distinct reasons that are counted separately, because some reasons contain text from sites or extraction programs, and so
+    /// can vary without limit. Further reasons share one line.
     /// </summary>
     private const int ReasonsMax = 50;
 
@@ -83,7 +83,7 @@ internal sealed class CrawlGaps
         }
     }
 
-    /// <summary>Takes the next result.</summary>
+    /// <summary>Counts one result, and everything that it reports as skipped, truncated or refused.</summary>
     public void Take(PageItem item)
     {
         Results++;

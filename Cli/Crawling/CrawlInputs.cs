@@ -36,9 +36,9 @@ internal sealed class CrawlInputs
     private readonly string _commandLine;
 
     /// <param name="parsed">The command line.</param>
-    /// <param name="incidental">Its options that say nothing about the crawl.</param>
+    /// <param name="incidental">The command's options that do not change what is crawled, such as the connection options.</param>
     /// <param name="request">The crawl.</param>
-    /// <param name="list">The digest of its list of URLs.</param>
+    /// <param name="list">The digest of the start URLs from <c>--urls</c>.</param>
     public CrawlInputs(ParseResult parsed, IEnumerable<Option> incidental, CrawlRequest request, string list)
     {
         var given =
@@ -56,7 +56,7 @@ internal sealed class CrawlInputs
         AddReading(request.Fetch);
     }
 
-    /// <summary>The digests as one word.</summary>
+    /// <summary>The digests as one string without spaces: <c>name=digest</c> pairs, separated by commas.</summary>
     public override string ToString() => string.Join(',', _digests.Select(static one => $"{one.Key}={one.Value}"));
 
     /// <summary>Names the inputs that differ from those of an earlier run; null if there are none.</summary>

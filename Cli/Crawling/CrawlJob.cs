@@ -21,8 +21,8 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
     public CrawlGaps Gaps { get; } = new();
 
     /// <summary>
-    /// Loads the results of the run that is retried. It reads them twice, because whether a result must be retried can depend on all the
-    /// others.
+    /// Loads the results of the run that is retried. The results are read twice, because whether a result must be retried can depend on all
+    /// the others.
     /// </summary>
     public void TakeEarlier(Action<Action<PageItem>> read)
     {
@@ -31,7 +31,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         audit.Finish().ForEach(Note);
         listed.UnionWith(audit.Doubted);
 
-        // If the rows fail a check and no URL is to blame, any page can be wrong, so all are retried.
+        // If the output has failed a completeness check although no URL was lost, any page can be the cause, so all are retried.
         var isAll = audit is { Lost: 0, Faults.Count: > 0 };
         read(item => Take(item, isRetried: isAll || listed.Contains(item.Url)));
 
@@ -158,8 +158,8 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
         status is { State: CrawlState.Cancelled } or { State: CrawlState.Failed, Reason: Host.Services.Crawling.CrawlBook.FrontierLost };
 
     /// <summary>
-    /// Whether a result is a failure from before the resume, which must be fetched again. In a link check, that is each broken target,
-    /// which may have been repaired.
+    /// Whether a result is a failure from before the resume, which must be fetched again. In a link check, every broken link target counts
+    /// as such a failure, because the site might have repaired it since.
     /// </summary>
     private bool WasLostBefore(PageItem item) =>
         isResumed && item.FetchedAt < _began && (_report?.IsBroken(item) ?? (files.Audit.Judge(item) is { IsLost: true }));

@@ -18,7 +18,10 @@ internal sealed class CrawlOptions
     /// <summary>The most URLs of a crawl if the command line sets no limit.</summary>
     public const ulong PagesByDefault = 1_000_000;
 
-    /// <summary>The largest schema file, in bytes. It is twice what the cluster stores, because the file may be in UTF-16.</summary>
+    /// <summary>
+    /// The maximum size of the file of <c>--item-schema</c>, in bytes. It is twice the cluster's limit for a schema, because the file may
+    /// be in UTF-16.
+    /// </summary>
     private const int SchemaBytesMax = 512 << 10;
 
     private readonly Argument<string[]> _urls = new("url")
@@ -190,7 +193,7 @@ internal sealed class CrawlOptions
 
     /// <summary>Reads the options, and the files that they name.</summary>
     /// <param name="parsed">The command line.</param>
-    /// <param name="hasList">Whether further start URLs follow.</param>
+    /// <param name="hasList">Whether <c>--urls</c> or <c>--recrawl</c> supplies start URLs besides the arguments.</param>
     /// <exception cref="WetwareOptionsException">An option is invalid.</exception>
     public CrawlRequest Read(ParseResult parsed, bool hasList)
     {

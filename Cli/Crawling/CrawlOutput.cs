@@ -53,7 +53,7 @@ internal sealed class CrawlOutput
     /// <summary>Reads the options, and adds what the output needs to a request.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="request">The request.</param>
-    /// <param name="hasFollow">Whether the user has chosen the kinds of links.</param>
+    /// <param name="hasFollow">Whether the user has given <c>--follow</c>. If not, a mirror also follows the links to assets.</param>
     /// <exception cref="WetwareOptionsException">The options do not fit together.</exception>
     public Plan Read(ParseResult parsed, CrawlRequest request, bool hasFollow)
     {
@@ -116,14 +116,16 @@ internal sealed class CrawlOutput
         public string? Stem =>
             Request.CheckLinks || File == OutputFile.StandardOutput ? null : File ?? (Mirror is null ? null : Path.Join(Mirror, "mirror"));
 
-        /// <summary>Whether the output is made of the archived responses too.</summary>
+        /// <summary>
+        /// Whether the output needs the crawl's archived HTTP responses, besides its results. A WARC file and a mirror do.
+        /// </summary>
         public bool NeedsResponses => Format == ResultFormat.Warc || Mirror is not null;
 
         public bool HasRows => Format is ResultFormat.Csv or ResultFormat.Jsonl;
 
         /// <summary>
-        /// Whether the output needs the content and the links of unchanged pages. A WARC archive does not: it stores a revisit record for
-        /// each unchanged page.
+        /// Whether the output needs the content and the links of pages that a recrawl finds unchanged. A WARC archive does not: it stores a
+        /// revisit record for each unchanged page.
         /// </summary>
         public bool NeedsBodies => Mirror is not null || HasRows;
     }

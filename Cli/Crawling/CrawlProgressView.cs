@@ -11,7 +11,10 @@ internal sealed class CrawlProgressView(Connector connector, ulong id, uint host
     /// <summary>The number of hosts in the progress view, chosen to fit a small terminal.</summary>
     public const uint HostsShown = 20;
 
-    /// <summary>What becomes of the crawl if the command is interrupted; null if it continues.</summary>
+    /// <summary>
+    /// The message about the crawl's fate that is printed if the command is interrupted; null for the default, which says that the crawl
+    /// continues.
+    /// </summary>
     public string? Advice { get; init; }
 
     public CrawlGaps Gaps { get; init; } = new();

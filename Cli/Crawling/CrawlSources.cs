@@ -9,7 +9,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>The start URLs of <c>ww crawl</c> besides its arguments: those of a list, and those of an earlier crawl.</summary>
+/// <summary>
+/// The start URLs of <c>ww crawl</c> besides its arguments: those of a list (<c>--urls</c>), and those of an earlier crawl
+/// (<c>--recrawl</c>).
+/// </summary>
 internal sealed class CrawlSources
 {
     private readonly Option<string?> _list = new("--urls")

@@ -5,7 +5,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>The progress of a crawl, for people and for programs.</summary>
+/// <summary>Formats the progress of a crawl as text or as JSON.</summary>
 internal static class CrawlText
 {
     public static string Line(CrawlStatus status) =>

@@ -17,7 +17,10 @@ internal sealed partial class EarlierBodies
 
     private EarlierBodies(string? mirror) => _mirror = mirror;
 
-    /// <summary>The URLs that an archive has content for. It is 0 for a mirror, from which a run deletes nothing.</summary>
+    /// <summary>
+    /// The number of URLs for which the earlier archive has content. It is 0 for a mirror, which cannot shrink because a run deletes
+    /// nothing from it.
+    /// </summary>
     public ulong Count { get; private set; }
 
     [GeneratedRegex("<[^>]*>", Options, Timeout.Infinite)]
@@ -80,6 +83,6 @@ internal sealed partial class EarlierBodies
         return new((ulong)body.Length, Link.IsMatch(html), Row.DigestOf(Tag.Replace(html, "")), Row.DigestOf(Title.Match(html).Value));
     }
 
-    /// <summary>A page, with the digests of its text and its title.</summary>
+    /// <summary>A summary of a page: its size in bytes, whether it has links, and the digests of its text and its title.</summary>
     internal sealed record Page(ulong Length, bool HasLinks, long Text, long Title);
 }

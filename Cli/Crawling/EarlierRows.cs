@@ -12,7 +12,8 @@ namespace Wetware.Cli.Crawling;
 internal sealed class EarlierRows
 {
     /// <summary>
-    /// The longest CSV record, in characters. It is more than the items of a page can have, so a longer record means an unclosed quote.
+    /// The longest CSV record, in characters. It exceeds the size of everything that can be extracted from one page, so a longer record
+    /// means an unclosed quote.
     /// </summary>
     private const int RecordCharactersMax = 16 << 20;
 
@@ -34,7 +35,7 @@ internal sealed class EarlierRows
     /// <summary>Reads the file of an earlier run. Returns null if it cannot be parsed as rows in this format.</summary>
     /// <param name="path">The file.</param>
     /// <param name="format">CSV or JSON Lines.</param>
-    /// <param name="fields">The fields of the present crawl. Others are ignored.</param>
+    /// <param name="fields">The names of the fields that the present crawl extracts. Other fields in the file are ignored.</param>
     public static EarlierRows? Read(string path, ResultFormat format, IReadOnlyList<string> fields)
     {
         var (rows, lines) = (new EarlierRows(fields), File.ReadLines(path));

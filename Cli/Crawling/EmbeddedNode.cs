@@ -63,7 +63,7 @@ internal sealed class EmbeddedNode : IAsyncDisposable
                 DataFolder = data ?? Path.Combine(self._temporary[0].FullName, "data"),
                 CrawlRenewal = renewal,
                 Listen = [address],
-                // Found the cluster without waiting for peers. The address is new, so no member of an existing cluster can know it.
+                // Bootstrap a new cluster without waiting for peers. The address is new, so no member of an existing cluster can know it.
                 FoundAfter = TimeSpan.Zero,
                 Crypto = asked.Crypto,
                 Processes = WetwareOptions.Default.Processes with { Engines = [new WasmtimeEngine()] },
@@ -109,8 +109,8 @@ internal sealed class EmbeddedNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// Deletes the temporary folders, which contain the site's credentials. It also runs at process exit, in case a signal ends a stuck
-    /// command.
+    /// Deletes the temporary folders, which can contain the credentials for the crawled site. It also runs at process exit, in case a
+    /// signal ends a stuck command.
     /// </summary>
     private void DeleteFolders(object? sender, EventArgs _)
     {

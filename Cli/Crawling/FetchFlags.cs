@@ -11,7 +11,7 @@ namespace Wetware.Cli.Crawling;
 internal sealed class FetchFlags
 {
     /// <summary>
-    /// The largest file of root certificates, in bytes. It is twice what the cluster stores, because the file may be in UTF-16.
+    /// The largest file of root certificates, in bytes. It is twice the cluster's limit for them, because the file may be in UTF-16.
     /// </summary>
     private const int RootsBytesMax = 512 << 10;
 
@@ -28,8 +28,10 @@ internal sealed class FetchFlags
 
     /// <summary>Reads the options.</summary>
     /// <param name="parsed">The command line.</param>
-    /// <param name="urls">The start pages that the user wrote. Those on loopback are allowed.</param>
-    /// <param name="hosts">The further hosts that the user wrote. Those on loopback are allowed.</param>
+    /// <param name="urls">
+    /// The start URLs on the command line. The crawl is allowed to reach those on loopback, which it otherwise refuses.
+    /// </param>
+    /// <param name="hosts">The hosts of <c>--host</c>. The crawl is allowed to reach those on loopback too.</param>
     public FetchSettings Read(ParseResult parsed, IEnumerable<string> urls, IEnumerable<string> hosts)
     {
         var settings = _flags

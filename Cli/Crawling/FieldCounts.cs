@@ -8,7 +8,10 @@ namespace Wetware.Cli.Crawling;
 /// <summary>Counts, for the summary, the rows that have a value in each field, and the rows without any value.</summary>
 internal sealed class FieldCounts
 {
-    /// <summary>The most fields that are counted, which is as many as selectors can define. A page handler can produce more.</summary>
+    /// <summary>
+    /// The most fields that are counted, which is as many as <c>--extract</c> can define. Custom extraction code can produce more fields,
+    /// which are not counted.
+    /// </summary>
     private const int FieldsMax = 128;
 
     /// <summary>The maximum number of URLs with empty rows that the summary names. The list of missing URLs contains all of them.</summary>
@@ -16,7 +19,7 @@ internal sealed class FieldCounts
 
     public ulong Rows { get; private set; }
 
-    /// <summary>For each field, the rows in which it has a value.</summary>
+    /// <summary>For each field, the number of rows in which it has a value.</summary>
     public OrderedDictionary<string, ulong> Values { get; } = new(StringComparer.Ordinal);
 
     public ulong EmptyRows { get; private set; }

@@ -23,7 +23,7 @@ internal sealed class LinkReport(CrawlRequest request)
 
     public static string[] Columns => ["url", "status", "reason", "referrer"];
 
-    /// <summary>Links whose fragments could not be checked. Valid after both passes.</summary>
+    /// <summary>The number of links whose fragments could not be checked. Valid after both passes.</summary>
     public ulong Unchecked { get; private set; }
 
     private Dictionary<string, Target> Broken => field ??= Resolve();

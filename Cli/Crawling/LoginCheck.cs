@@ -6,8 +6,9 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// Decides whether denied requests mean forbidden pages or an expired login, which many sites answer with the same status. The number of
-/// denials does not tell: a login may expire just before the last page, and a whole section may be forbidden. So it probes: it requests
-/// some pages again that the crawl has fetched successfully.
+/// denials does not tell: a login may expire just before the last page, and a whole section may be forbidden. So the check probes the site:
+/// it requests some pages again that the crawl has fetched successfully. If one of them is denied, or none gives a page, the login has
+/// expired.
 /// </summary>
 internal sealed class LoginCheck(CrawlRequest request)
 {
@@ -15,8 +16,8 @@ internal sealed class LoginCheck(CrawlRequest request)
     private const int CandidatesMax = 100_000;
 
     /// <summary>
-    /// The size of two samples: of all fetched pages, and of the denied URLs. For each sampled denied URL, the two fetched pages with the
-    /// most similar URLs are probed. One probe is not enough, because that page may be public.
+    /// The size of each of two samples: one of the fetched pages, and one of the denied URLs. The sampled pages are probed. So are, for
+    /// each sampled denied URL, the two fetched pages with the most similar URLs. One probe is not enough, because that page may be public.
     /// </summary>
     private const int SampleMax = 4;
 

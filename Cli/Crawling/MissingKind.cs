@@ -1,8 +1,8 @@
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Why a URL is on the list of missing ones. <see cref="Outage"/> and all later members mean that the URL is lost: it counts against the
-/// completeness of the output.
+/// Why a URL is in the list of URLs that are missing from a crawl's output. <see cref="Outage"/> and all later members mean that the URL is
+/// lost: it counts against the completeness of the output.
 /// </summary>
 internal enum MissingKind
 {
@@ -31,7 +31,8 @@ internal enum MissingKind
     Changed,
 
     /// <summary>
-    /// Its response looks normal, but similar pages show that it is a block, login or waiting page in place of the content.
+    /// Its response looks normal, but a comparison with similar pages of the site shows that it is a block, login or waiting page in place
+    /// of the content.
     /// </summary>
     Wall,
 }

@@ -19,10 +19,10 @@ internal sealed class MissingRows(CrawlRequest request)
     public MissingUrl? Judge(PageItem item) =>
         item.Outcome is PageOutcome.Failed or PageOutcome.Refused ? JudgeError(item) : JudgeGaps(item) ?? JudgeItems(item);
 
-    /// <summary>Whether the user wants rows of a URL.</summary>
+    /// <summary>Whether the user wants rows of a URL: it matches <c>--extract-on</c>, or that option is not given.</summary>
     public bool Extracts(string url) => !CanonicalUrl.TryParse(url, out var parsed) || _scope.Extracts(parsed);
 
-    /// <summary>Whether the user has given patterns for the pages with rows, and a URL matches one.</summary>
+    /// <summary>Whether the user has given <c>--extract-on</c> patterns, and the URL matches one.</summary>
     public bool IsNamed(string url) => request.Extract.Pages.Count > 0 && Extracts(url);
 
     private MissingUrl? JudgeError(PageItem item)
@@ -51,8 +51,8 @@ internal sealed class MissingRows(CrawlRequest request)
             // No node has completed a fetch of the URL.
             FetchProblem.None when item.Status == 0 => MissingKind.Outage,
             var problem when RetryPolicy.MayPass(problem, item.Status) => MissingKind.Outage,
-            // The crawler has only guessed this URL, so its failure is not a loss. Many sites answer with 403 or their home page for a file
-            // that they do not have.
+            // The crawler has only guessed this URL, such as /sitemap.xml, so its failure is not a loss. Many sites answer with 403 or
+            // their home page for a file that they do not have.
             _ when item.IsGuess => MissingKind.Answered,
             _ => MissingKind.Failed,
         };
@@ -113,7 +113,8 @@ internal sealed class MissingRows(CrawlRequest request)
             return null;
         }
 
-        // A linked JSON file without the list of items is not an error, because a page can link to unrelated JSON, such as its manifest.
+        // A linked JSON file that lacks the list that --each selects is not an error, because a page can link to unrelated JSON, such as
+        // its manifest.
         var isOtherJson = error == Scraper.NoList && item.Depth > 0 && !IsNamed(item.Url);
         if (error is not ("" or PageReport.NoIndex) && !isOtherJson)
         {

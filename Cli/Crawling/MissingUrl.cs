@@ -2,7 +2,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
-/// <summary>A line of the list of missing URLs.</summary>
+/// <summary>A line of the list of URLs that are missing from a crawl's output, or are incomplete in it.</summary>
 internal sealed record MissingUrl(string Url, int Status, MissingKind Kind, string Reason, string Referrer)
 {
     public MissingUrl(PageItem item, MissingKind kind, string reason)

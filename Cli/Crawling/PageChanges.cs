@@ -5,18 +5,21 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares, by comparing each page
-/// with its rows in the earlier file. A page may change its values, and the site may stop linking to it. But a page that has lost its
-/// values or its links is reported as missing.
+/// with its rows in the output file of an earlier run. It is normal for a page's extracted values to change, and for the site to stop
+/// linking to a page. But a page that has lost its values or its links is reported as missing.
 /// </summary>
 internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool hasOneRowEach)
 {
-    /// <summary>The fewest characters at which a row that shrinks to a tenth counts as a wall.</summary>
+    /// <summary>A page whose row shrinks to less than a tenth counts as a wall only if the row had at least this many characters.</summary>
     private const int TextCharactersMin = 1000;
 
-    /// <summary>The most links that a wall has, such as to the home page and to a contact form.</summary>
+    /// <summary>The most links that a wall is expected to have, such as to the home page and to a contact form.</summary>
     private const uint WallLinksMax = 3;
 
-    /// <summary>The number of pages with different values that count as walls if they all get the same value.</summary>
+    /// <summary>
+    /// If pages that had at least this many different values in a field all have the same value there in this run, and the same title, they
+    /// count as walls.
+    /// </summary>
     private const int MergedMin = 3;
 
     private readonly HashSet<long> _reached = [];
@@ -123,7 +126,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     /// <summary>
     /// Returns the deferred entries for the list of missing URLs, now that all results are known. Say that page 2 of a list answers "One
     /// moment" with status 200. It never had a row, so it looks harmless. But it has no links, and the run has not reached the ten products
-    /// that the earlier file has from it. So page 2 counts as lost. The same holds if it links only to the home page, or is redirected,
+    /// that the earlier file has from it. So page 2 counts as lost. The same holds if page 2 links only to the home page, or is redirected,
     /// while page 1 has many links.
     /// </summary>
     public IEnumerable<MissingUrl> Finish(bool hasFewerRows)
@@ -164,8 +167,9 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     }
 
     /// <summary>
-    /// Finds walls whose bodies differ, as by a reference number: pages that have lost all their earlier values, and now share a
-    /// title and a value. If the only field gets the same number everywhere, that is more likely a sale, and does not count.
+    /// Finds walls whose bodies differ from one another, for example by a reference number: pages that have lost all their earlier values,
+    /// and now share a title and a value. A shared value with digits does not count if it is the page's only field, because that is more
+    /// likely a shop that gives all products the same price in a sale.
     /// </summary>
     private IEnumerable<MissingUrl> Merged() =>
         from one in _changed

@@ -6,8 +6,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Reads the results of a crawl to their end. If the node is lost or cannot answer, it continues after the last result with the next node
-/// that it can reach. If nothing has arrived for the length of the timeout, it stops and prints where to continue.
+/// Reads the results of a crawl to their end. If the node is lost or cannot answer, the follower continues after the last result with the
+/// next node that it can reach. If no node has answered for the length of the timeout, it fails. If it has read some results, the error
+/// says at which offset to continue.
 /// </summary>
 internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong from)
 {
@@ -31,7 +32,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     public bool IsResumable { get; init; }
 
     /// <param name="client">A connected client. The caller still owns it.</param>
-    /// <param name="source">Chooses the results or the archive.</param>
+    /// <param name="source">Selects the stream to read: the crawl's results, or its archived responses.</param>
     /// <param name="take">Takes each result with its offset.</param>
     /// <param name="cancellationToken">Cancels the reading.</param>
     /// <exception cref="CommandException">Some results were read, and no node answers.</exception>

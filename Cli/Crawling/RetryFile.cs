@@ -6,9 +6,10 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// The results of a run, in a hidden file beside its output. A retry writes the whole output from them, so it needs neither the node of
-/// that run nor an unchanged output. The file is gzip: a signature, the inputs, each result after its length, and a length of 0.
-/// For an archive or a mirror, the responses follow in the same way.
+/// The results of one run of <c>ww crawl</c>, in a hidden file beside its output. A later run with <c>--retry</c> rewrites the whole output
+/// from them and from its own results, so it needs neither the node of the first run nor an unchanged output. The file is gzip: a format
+/// signature, the digests of the crawl's options, each result after its length, and a length of 0. For an archive or a mirror, the
+/// responses follow in the same way.
 /// </summary>
 internal sealed class RetryFile : IDisposable
 {
@@ -33,7 +34,7 @@ internal sealed class RetryFile : IDisposable
 
     public static string PathOf(string output) => OutputFile.Hidden(output, "retry");
 
-    /// <exception cref="WetwareOptionsException">The run had other inputs.</exception>
+    /// <exception cref="WetwareOptionsException">The run that wrote the file had other options or start URLs.</exception>
     /// <exception cref="CommandException">The file is damaged.</exception>
     public static void Read(CrawlOutput.Plan plan, CrawlInputs inputs, Action<PageItem> take)
     {

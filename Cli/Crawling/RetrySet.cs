@@ -12,7 +12,10 @@ internal sealed class RetrySet
     private readonly HashSet<string> _pages = new(StringComparer.Ordinal);
     private readonly Dictionary<string, PageItem> _open = new(StringComparer.Ordinal);
 
-    /// <summary>The URLs of the results that were replaced, with their times, and whether they had a body of their own.</summary>
+    /// <summary>
+    /// The requested and final URLs of the results that the later crawl has replaced. Each has the time of the earlier fetch, and whether
+    /// that fetch got a body from this URL.
+    /// </summary>
     private readonly Dictionary<string, (ulong Time, bool HasBody)> _replaced = new(StringComparer.Ordinal);
 
     /// <summary>The results whose URLs are to be fetched again.</summary>

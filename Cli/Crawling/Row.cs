@@ -16,8 +16,8 @@ internal sealed class Row(IEnumerable<string> cells)
     public long Digest => DigestOf(string.Join('\0', Values));
 
     /// <summary>
-    /// The fields that are compared. If the user extracts no fields, each page is one row with two values: its title, and the item that a
-    /// program has extracted.
+    /// The fields that are compared. If the user extracts no fields, each page is one row with two values: its title, and the item that an
+    /// extraction program (<c>--rom</c>) has made of it.
     /// </summary>
     public static IReadOnlyList<string> NamesOf(IReadOnlyList<string> fields) => fields.Count > 0 ? fields : ["title", "item"];
 

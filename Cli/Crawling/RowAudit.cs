@@ -22,7 +22,10 @@ internal sealed class RowAudit
     private readonly SortedDictionary<MissingKind, ulong> _lost = [];
     private readonly List<(ulong Count, string Reason)> _unlisted = [];
 
-    /// <summary>The URLs that have rows, or are lost.</summary>
+    /// <summary>
+    /// The number of URLs that have rows or are lost. A percentage in <c>--accept-loss</c> refers to it, plus the losses from
+    /// <c>AddLoss</c>.
+    /// </summary>
     private ulong _expected;
 
     private ulong _archived;

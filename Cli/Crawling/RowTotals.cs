@@ -3,10 +3,15 @@ namespace Wetware.Cli.Crawling;
 /// <summary>Measures the rows of a file, so that a run can be compared with the one before it.</summary>
 internal sealed class RowTotals(IReadOnlyList<string> names)
 {
-    /// <summary>By default, a drop of up to this many rows is tolerated whatever its percentage, because small files vary more.</summary>
+    /// <summary>
+    /// By default, a drop of up to this many rows is tolerated whatever its percentage, because small files vary more. A drop to zero gets
+    /// no such tolerance.
+    /// </summary>
     private const ulong NoiseRowsMax = 2;
 
-    /// <summary>The fewest characters that a field must have had in total, for a drop in its length to count.</summary>
+    /// <summary>
+    /// A drop in the total length of a field's values counts only if they had at least this many characters in the earlier file.
+    /// </summary>
     private const ulong CharactersMin = 2000;
 
     /// <summary>The maximum number of distinct values that are counted for each field.</summary>

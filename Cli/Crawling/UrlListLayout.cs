@@ -10,7 +10,7 @@ namespace Wetware.Cli.Crawling;
 /// </summary>
 /// <param name="Separator">The character between columns; empty if each line is one URL.</param>
 /// <param name="Column">The index of the column with the URLs.</param>
-/// <param name="HeadLines">The lines before the first URL: a title and a header.</param>
+/// <param name="HeadLines">The number of lines before the first URL, such as a title and a header.</param>
 /// <param name="ColumnsMax">The most cells that a line may have. In a line with more, a URL may have been split at a separator.</param>
 internal sealed partial record UrlListLayout(string Separator, int Column, int HeadLines, int ColumnsMax)
 {
@@ -22,7 +22,7 @@ internal sealed partial record UrlListLayout(string Separator, int Column, int H
     private const RegexOptions Options =
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking;
 
-    /// <summary>Reads the layout from the first lines of a list, without empty ones and comments.</summary>
+    /// <summary>Detects the layout from the first lines of a list. The caller has removed empty lines and comment lines.</summary>
     /// <param name="sample">The lines.</param>
     /// <param name="name">The name of the file.</param>
     /// <param name="column">The name or number of the column, if the user has given it.</param>

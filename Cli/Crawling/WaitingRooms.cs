@@ -9,7 +9,9 @@ namespace Wetware.Cli.Crawling;
 /// </summary>
 internal sealed class WaitingRooms
 {
-    /// <summary>The largest response other than HTML, in bytes, that counts as a mere notice.</summary>
+    /// <summary>
+    /// The largest response other than HTML, in bytes, that counts as a mere notice (such as "please wait") and not as content.
+    /// </summary>
     public const int MessageBytesMax = 256;
 
     /// <summary>The largest HTML page, in bytes, that counts as a mere notice if nofollow hides whether it has links.</summary>
@@ -25,7 +27,8 @@ internal sealed class WaitingRooms
         && !item.ContentType.StartsWith("image/", StringComparison.Ordinal);
 
     /// <summary>
-    /// Takes a result without values. Returns whether its entry for the list of missing URLs is held back until <see cref="Finish"/>.
+    /// Records a result that has no extracted values. Returns whether its entry for the list of missing URLs is held back until
+    /// <see cref="Finish"/>.
     /// </summary>
     public bool Holds(PageItem item, MissingUrl entry)
     {

@@ -4,10 +4,10 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>
-/// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares. It needs no earlier file:
-/// it compares each page with its siblings, the pages of the same kind on the same host. A real page may have no extracted values, such as
-/// a sold-out product or an empty category. But it still has the site's navigation links and a unique body. A wall is missing one of the
-/// two.
+/// Finds walls (block, login or waiting pages served in place of the content) that no status or header declares. It needs no output of an
+/// earlier run: it compares each page with its siblings, the pages of the same kind on the same host. A real page can lack extracted
+/// values, such as a sold-out product or an empty category. But it still has the site's navigation links and a unique body. A wall is
+/// missing one of the two.
 /// </summary>
 internal sealed class Walls(CrawlRequest request, MissingRows missing)
 {
@@ -32,7 +32,7 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
     private readonly List<Suspect> _suspects = [];
 
     // A series is the URLs that differ only in their digits, such as the pages of a list. These are the series that have a page with links,
-    // and the URLs of any series that are temporarily redirected out of the crawl's scope.
+    // and the URLs that are temporarily redirected out of the crawl's scope, each with its series.
     private readonly HashSet<long> _linkedSeries = [];
     private readonly List<(long Series, MissingUrl Lost, MissingUrl Otherwise)> _diverted = [];
     private bool _hasValues;
@@ -177,7 +177,9 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
     /// <summary>Says why a page is a wall; null if it is not a wall.</summary>
     /// <param name="page">The page.</param>
     /// <param name="sharesBody">Whether other URLs have the same bytes.</param>
-    /// <param name="sharesLook">Whether they have the same title and values, as walls with a reference number do.</param>
+    /// <param name="sharesLook">
+    /// Whether other URLs have the same title and values. Walls whose bytes differ only by a reference number do.
+    /// </param>
     private string? Judge(Suspect page, bool sharesBody, bool sharesLook)
     {
         var (family, isEmpty) = (page.Family, _fields > 0 && page.Values == 0);

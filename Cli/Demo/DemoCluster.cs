@@ -28,7 +28,7 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
         await Task.WhenAll(others).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until every node votes.</summary>
+    /// <summary>Waits until every node is a Raft voter.</summary>
     public Task FormAsync(CancellationToken cancellationToken) =>
         UntilAsync(all => all.Length == count && all.All(status => status.Voters.Length == count), "three voters", cancellationToken);
 
@@ -41,7 +41,7 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
         static bool HaveLeader(GroupStatus[] all) => all.Any(leader => leader.IsLeader && all.All(status => status.Leader == leader.Node));
     }
 
-    /// <summary>Waits until all nodes have applied the same entries and have the same digest.</summary>
+    /// <summary>Waits until all nodes have applied the same entries and have the same digest (a hash of the replicated state).</summary>
     /// <returns>The digest.</returns>
     public async Task<ulong> AgreeAsync(CancellationToken cancellationToken)
     {

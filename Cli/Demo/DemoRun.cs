@@ -5,7 +5,9 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Demo;
 
-/// <summary>The whole demo: site, nodes, crawl, crash, restart, check.</summary>
+/// <summary>
+/// Runs the demo: serves a site, starts three nodes, crawls the site, kills and restarts the leader, and checks the results.
+/// </summary>
 internal sealed class DemoRun(ulong pages, uint delay, bool isInsecure, bool json)
 {
     private const int Nodes = 3;

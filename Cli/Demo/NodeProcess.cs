@@ -36,7 +36,7 @@ internal sealed class NodeProcess : IDisposable
 
     public string Name => _name;
 
-    /// <summary>The address that the node announced last.</summary>
+    /// <summary>The address that the node printed at its latest start.</summary>
     public string Address { get; private set; } = "/ip4/127.0.0.1/tcp/0";
 
     public string Peer { get; private set; } = "";
@@ -46,7 +46,7 @@ internal sealed class NodeProcess : IDisposable
 
     public bool IsRunning => _process is { HasExited: false };
 
-    /// <summary>Starts the process and waits until it has announced itself.</summary>
+    /// <summary>Starts the process and waits until it has printed its peer id and its address.</summary>
     /// <exception cref="CommandException">The process ended instead.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {

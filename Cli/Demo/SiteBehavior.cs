@@ -15,7 +15,7 @@ internal sealed class SiteBehavior
 
     private SiteBehavior(Description description) => _description = description;
 
-    /// <summary>Reads a folder's <c>site.json</c>; null if it has none.</summary>
+    /// <summary>Reads a folder's <c>site.json</c>; null if the folder lacks that file or the subfolder <c>pages</c>.</summary>
     /// <exception cref="CommandException">The file is malformed.</exception>
     public static SiteBehavior? Load(string folder)
     {

@@ -48,7 +48,9 @@ internal static class SiteWalk
         return known;
     }
 
-    /// <summary>Follows redirects within the site, and repeats temporary failures. Returns null if that leads to no response.</summary>
+    /// <summary>
+    /// Follows redirects within the site, and retries after temporary failures. Returns null if that leads to no response.
+    /// </summary>
     private static async Task<Visit?> VisitAsync(
         HttpFetcher fetcher,
         CanonicalUrl url,

@@ -7,7 +7,9 @@ using Wetware.Membership.Boot;
 
 namespace Wetware.Cli.Discovery;
 
-/// <summary><c>ww cluster ls</c>: prints boot packets as they arrive.</summary>
+/// <summary>
+/// <c>ww cluster ls</c>: prints boot packets as they arrive. Those are the UDP packets with which nodes discover each other.
+/// </summary>
 internal static class ClusterCommand
 {
     public static Command Create()

@@ -6,7 +6,7 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Discovery;
 
-/// <summary><c>ww find</c>: prints the providers of a service.</summary>
+/// <summary><c>ww find</c>: prints the locations that providers have published for a service, as with <c>ww provide</c>.</summary>
 internal static class FindCommand
 {
     public static Command Create()

@@ -9,7 +9,8 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Cli.Discovery;
 
 /// <summary>
-/// <c>ww ls</c>: queries a node's routing table, and prints the records as they arrive. With <c>--watch</c>, it then prints the changes.
+/// <c>ww ls</c>: queries a node's routing table, which has a record for each running node, and prints the records as they arrive. With
+/// <c>--watch</c>, it then prints the changes.
 /// </summary>
 internal static class ListCommand
 {
@@ -139,7 +140,8 @@ internal static class ListCommand
             }
             catch (WetwareException failure) when (failure.IsTransient)
             {
-                // Ignore the failure here. The query that follows reports the loss of the node, and continues with another node.
+                // Ignore the failure here. If the node is lost, the watch's own stream fails too, and the command then continues with
+                // another node.
                 return MemberIds.None;
             }
         }

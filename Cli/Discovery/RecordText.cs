@@ -6,7 +6,7 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli.Discovery;
 
-/// <summary>Formats records for <c>ww ls</c>.</summary>
+/// <summary>Formats the records of a routing table, each of which describes a running node, for <c>ww ls</c>.</summary>
 internal static class RecordText
 {
     public static string Line(ClusterRecord record) =>

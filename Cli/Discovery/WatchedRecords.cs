@@ -21,7 +21,7 @@ internal sealed class WatchedRecords(Action<ClusterChangeKind?, ClusterRecord> p
         _isConfirming = true;
     }
 
-    /// <summary>Applies changes from a node, and prints the new ones.</summary>
+    /// <summary>Applies changes from a node, and prints those that differ from what was already printed.</summary>
     public void Apply(ClusterChanges changes)
     {
         foreach (var change in changes.Items)
@@ -68,7 +68,7 @@ internal sealed class WatchedRecords(Action<ClusterChangeKind?, ClusterRecord> p
         _known[record.Peer] = record;
     }
 
-    /// <summary>Compares two records without the number of the heartbeat, which always changes.</summary>
+    /// <summary>Compares two records without their heartbeat sequence number, which always changes.</summary>
     private static bool SaysTheSame(ClusterRecord one, ClusterRecord other) =>
         one.Server == other.Server
         && one.Ttl == other.Ttl

@@ -7,9 +7,9 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Export;
 
 /// <summary>
-/// Writes results to numbered files, each archive with its CDXJ index. A checkpoint file says how far they are complete. A later export
-/// cuts off what follows the checkpoint and continues there, so each result is in the files once, wherever the process was killed.
-/// Invariant: the bytes that a checkpoint counts are on disk before the checkpoint is.
+/// Writes the results of a crawl to numbered files. Each WARC archive gets a CDXJ index. A checkpoint file says how far the files are
+/// complete. A later export cuts off what follows the checkpoint and continues there, so each result is in the files once, wherever the
+/// process was killed. Invariant: the bytes that a checkpoint counts are on disk before the checkpoint is.
 /// </summary>
 internal sealed class FolderSink : IResultSink
 {
@@ -27,7 +27,7 @@ internal sealed class FolderSink : IResultSink
     /// <param name="stem">The folder and the start of each file's name.</param>
     /// <param name="format">The format.</param>
     /// <param name="source">Describes the crawl and the filters. An export continues only with the same ones.</param>
-    /// <param name="fileBytes">The size from which the next result starts a new file.</param>
+    /// <param name="fileBytes">Once a file has this many bytes, the next result starts a new file.</param>
     /// <param name="header">Returns the header for a new file, given its name.</param>
     /// <param name="incarnation">
     /// The id of the cluster's history, which a restore or recovery changes; zero if unknown. After such a change, the same offsets stand

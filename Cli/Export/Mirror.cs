@@ -7,8 +7,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Export;
 
 /// <summary>
-/// Saves the responses of a crawl as files that a browser can open from disk. It takes all results first, so that each link can be pointed
-/// at the file of its target.
+/// Saves the responses of a crawl as files that a browser can open from disk. Pass all crawl results to <c>Take</c> before writing any
+/// response, so that each link can be pointed at the file of its target.
 /// </summary>
 internal sealed class Mirror(string folder, UrlNormalization normalization)
 {
@@ -24,13 +24,15 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
     /// <summary>The number of existing files that were not replaced because of <c>KeepsEarlier</c>.</summary>
     public ulong Kept { get; private set; }
 
-    /// <summary>The responses that were left out, because their files would be wrong.</summary>
+    /// <summary>The number of responses that were left out, because their bodies are truncated or cannot be decoded.</summary>
     public ulong Incomplete { get; private set; }
 
     /// <summary>The number of responses in <c>Incomplete</c> whose crawl results report no error.</summary>
     public ulong Unreadable { get; private set; }
 
-    /// <summary>The references that, by their extensions, name assets which the mirror lacks.</summary>
+    /// <summary>
+    /// The number of links to styles, scripts and images that the mirror lacks. They are recognized by their file extensions.
+    /// </summary>
     public ulong RemoteAssets { get; private set; }
 
     /// <summary>

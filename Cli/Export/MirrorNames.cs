@@ -19,7 +19,7 @@ internal sealed class MirrorNames
     private const int FoldersBytesMax = 500;
     private const int ExtensionCharactersMax = 8;
 
-    /// <summary>For each path so far, the hash of the file's URL; empty for a folder.</summary>
+    /// <summary>For each path that has been assigned, the hash of the URL that owns the file; empty for a folder.</summary>
     private readonly Dictionary<string, string> _owners = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>

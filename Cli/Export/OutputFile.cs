@@ -18,7 +18,7 @@ internal sealed class OutputFile : IDisposable
 
     /// <param name="path">The file. If it is a link, its target is replaced.</param>
     /// <param name="model">A file whose permissions are copied, if it exists; null to copy those of the replaced file.</param>
-    /// <exception cref="IOException">It cannot be written, or another command writes it.</exception>
+    /// <exception cref="IOException">The output file cannot be written, or another command is writing it.</exception>
     public OutputFile(string path, string? model = null)
     {
         _target = path;

@@ -6,7 +6,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Export;
 
-/// <summary>Formats a result as one line with its line end. CSV has the fields of JSON Lines, except its lists.</summary>
+/// <summary>
+/// Formats a crawl result as one line, including the line break. CSV has the same fields as JSON Lines, except <c>items</c>, <c>targets</c>
+/// and <c>linksSkipped</c>.
+/// </summary>
 internal static class ResultLines
 {
     private static readonly (string Name, Func<PageItem, JsonNode?> Of)[] s_fields =

@@ -4,14 +4,16 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Export;
 
 /// <summary>
-/// Formats the results of a crawl: a line for each URL, or for each of its items. An item begins with the URL of its page.
+/// Formats the results of a crawl: a line for each URL, or for each item (a record that was extracted from a page). An item's line begins
+/// with the URL of its page, unless the item has its own field "url".
 /// </summary>
 /// <param name="format">The format.</param>
 /// <param name="csv">The kind of CSV.</param>
 /// <param name="fields">
-/// The fields that the crawl extracts. Those of a page handler are not known, so CSV has its items in one column.
+/// The names of the fields that the crawl extracts. Empty if custom code makes the items, because its fields are not known. CSV then has
+/// each item as JSON in one column.
 /// </param>
-/// <param name="isItems">Whether the lines are items.</param>
+/// <param name="isItems">Whether to write a line for each item, instead of one for each URL.</param>
 internal sealed class ResultWriter(ResultFormat format, CsvMode csv, IReadOnlyList<string> fields, bool isItems)
 {
     private const string Url = "url";

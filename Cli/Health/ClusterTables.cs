@@ -5,7 +5,7 @@ using Wetware.Cli.ConsoleIO;
 
 namespace Wetware.Cli.Health;
 
-/// <summary>Prints the health of all members, from the document that <c>/api/health</c> also has.</summary>
+/// <summary>Formats the health of all members as tables. Its input is the JSON document that <c>/api/health</c> also returns.</summary>
 internal static class ClusterTables
 {
     private static readonly string[] s_units = ["B", "KiB", "MiB", "GiB", "TiB"];

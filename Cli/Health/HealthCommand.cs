@@ -12,7 +12,10 @@ using Wetware.Host.Health;
 
 namespace Wetware.Cli.Health;
 
-/// <summary><c>ww health</c>: one line and an exit code for probes and scripts, and the whole cluster for people.</summary>
+/// <summary>
+/// <c>ww health</c>: reports a node's readiness as one line and an exit code, for probes and scripts. For people, it also shows the health
+/// of every member.
+/// </summary>
 internal static class HealthCommand
 {
     /// <summary>
@@ -56,8 +59,8 @@ internal static class HealthCommand
                     var isReady = code == ExitCode.Success;
                     if (isReady || !parsed.GetValue(wait) || !await retry.TryAgainAsync(stop))
                     {
-                        // By default, ask all members only for a terminal or JSON. A silent member costs seconds, which a probe or
-                        // a script may not have.
+                        // By default, ask all members only for a terminal or JSON. A member that does not answer delays the command by
+                        // seconds, which can exceed the timeout of a probe or a script.
                         var isDefault = !parsed.GetValue(wait) && (parsed.GetValue(json) || !Console.IsOutputRedirected);
                         var members =
                             (parsed.GetValue(cluster) ?? isDefault) && code != ExitCode.CannotConnect

@@ -4,7 +4,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Cli.Health;
 
-/// <summary>Decodes the health of a node. Nodes up to release 0.3.3 send only text, whose wording can no longer change.</summary>
+/// <summary>
+/// Decodes the health of a node. Newer nodes send conditions, which are structured findings such as <c>DiskFull</c>. Nodes up to release
+/// 0.3.3 send only a text note for each Raft group. Matching that text is safe, because the wording of those releases is fixed.
+/// </summary>
 internal static class RemoteHealth
 {
     private const string NoCommands = " stores no commands: ";

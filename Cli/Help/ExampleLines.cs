@@ -12,7 +12,7 @@ internal static class ExampleLines
     /// <summary>The most examples in the help of a group of commands.</summary>
     private const int GroupCountMax = 4;
 
-    /// <summary>All examples, each with the comment before it, or an empty one.</summary>
+    /// <summary>All examples, each with the comment line before it. The comment is empty if there is none.</summary>
     public static IReadOnlyList<(string Comment, string Line)> All => field ??= [.. Read()];
 
     /// <summary>

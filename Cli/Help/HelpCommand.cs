@@ -4,7 +4,7 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Help;
 
-/// <summary><c>ww help</c>: the help of a command, and the references that are made from it.</summary>
+/// <summary><c>ww help</c>: prints the help of a command, or converts the help to man pages, Markdown or JSON.</summary>
 internal static class HelpCommand
 {
     /// <param name="tasks">Returns the headings of the top-level help, each with the names of its commands.</param>

@@ -6,8 +6,8 @@ using Wetware.Linearizability;
 namespace Wetware.Cli.Histories;
 
 /// <summary>
-/// <c>ww check</c>: decides whether a recorded history is linearizable. Exit code 1 means only that it is not, never that the command
-/// failed.
+/// <c>ww check</c>: decides whether a recorded history is linearizable. Exit code 1 means only that the history is not linearizable, never
+/// that the command failed.
 /// </summary>
 internal sealed class CheckCommand
 {

@@ -8,7 +8,7 @@ using Wetware.Host.Platform.Net;
 namespace Wetware.Cli.Http;
 
 /// <summary>
-/// Accepts HTTP connections by the rules of the node's own port. A connection counts as unauthenticated until it serves an
+/// Accepts HTTP connections by the same rules as the node's RPC port. A connection counts as unauthenticated until it serves an
 /// authorized request. New connections push out the oldest unauthenticated ones, and wait while file descriptors are scarce.
 /// </summary>
 internal sealed class HttpConnections(SocketTransportFactory sockets) : IConnectionListenerFactory

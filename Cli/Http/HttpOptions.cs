@@ -59,7 +59,9 @@ internal sealed class HttpOptions
     public IEnumerable<Option> All => [_url, _login, _anonymous, _hosts, _certificate, _key];
 
     /// <summary>Reads the options; null if the node serves no HTTP.</summary>
-    /// <exception cref="WetwareOptionsException">They contradict each other, or would let strangers in.</exception>
+    /// <exception cref="WetwareOptionsException">
+    /// The options contradict each other, or would give unauthenticated clients on other hosts access to the cluster.
+    /// </exception>
     public HttpSettings? Read(ParseResult parsed, WetwareOptions node)
     {
         if (parsed.GetValue(_url) is not { } url)

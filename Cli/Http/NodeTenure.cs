@@ -3,7 +3,10 @@ using Wetware.Host;
 
 namespace Wetware.Cli.Http;
 
-/// <summary>The node that runs at the moment. The HTTP port opens before the first node, and stays open while a node restarts.</summary>
+/// <summary>
+/// Holds the node that this process runs at the moment. The HTTP port opens before the node first starts, and stays open while a node
+/// restarts.
+/// </summary>
 internal sealed class NodeTenure
 {
     private volatile Run? _run;

@@ -26,7 +26,7 @@ internal static class PortLimits
     /// </summary>
     public const int InputBytesMax = 64 * 1024;
 
-    /// <summary>The time for the headers of a request. A slower client is disconnected.</summary>
+    /// <summary>The time that a client has to send the headers of a request. A slower client is disconnected.</summary>
     public static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>

@@ -3,7 +3,10 @@ using System.Runtime.Versioning;
 
 namespace Wetware.Cli.Locks;
 
-/// <summary>Lends the terminal of ww to a process group, as a shell does for a job. Without a terminal, it does nothing.</summary>
+/// <summary>
+/// Lends the terminal of ww to the process group of the command that <c>ww lock</c> runs, as a shell does for a job. Without a terminal, it
+/// does nothing.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ControllingTerminal(int group) : IDisposable
 {
@@ -15,7 +18,8 @@ internal sealed class ControllingTerminal(int group) : IDisposable
     );
 
     /// <summary>
-    /// Whether no other program needs the terminal. False in a pipeline; the command is then given the terminal only when it first uses it.
+    /// Whether no other program needs the terminal. False in a pipeline, or if standard input is redirected; the command then gets the
+    /// terminal only when it first tries to use the terminal.
     /// </summary>
     public static bool IsUnshared =>
         Posix.IsTerminal(0) == 1 && (Posix.IsTerminal(1) == 1 || Posix.Seek(1, 0, (int)SeekOrigin.Current) >= 0);

@@ -6,7 +6,10 @@ using Wetware.Client;
 
 namespace Wetware.Cli.Locks;
 
-/// <summary>A command that runs only while a lock is held. It shares the standard streams of ww.</summary>
+/// <summary>
+/// Runs the child command of <c>ww lock</c>, which may run only while a cluster-wide lock is held. The command shares the standard streams
+/// of ww. Its "first process" is the one that ww starts.
+/// </summary>
 internal static class GuardedProcess
 {
     private const int NoSuchFile = 2;
@@ -19,8 +22,8 @@ internal static class GuardedProcess
     private const int PipeBytesMax = 1 << 20;
 
     /// <summary>
-    /// How long the command can take to end after an interruption. It is shorter than the time after which <see cref="Interruption"/> ends
-    /// ww itself.
+    /// How long the command may take to end after an interruption, before it is killed. This is shorter than the time after which
+    /// <see cref="Interruption"/> ends ww itself.
     /// </summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(20);
 
@@ -108,7 +111,8 @@ internal static class GuardedProcess
     /// </summary>
     private static async Task SuperviseAsync(IProcessGroup group, LockHandle held, Leftovers leftovers, CancellationToken interrupted)
     {
-        // A fifth of the time to live is left when the lock counts as lost. The command gets half of that time to end before it is killed.
+        // Without a renewal, ww treats the lock as lost while a fifth of its time to live is still left. The command gets half of that time
+        // to end before it is killed, so that it is gone before another client can get the lock.
         var tenth = held.Lease.TimeToLive / 10;
         var clock = Stopwatch.StartNew();
         var nextDeadline = tenth;
@@ -143,11 +147,11 @@ internal static class GuardedProcess
                     ask();
                     isTerminated = !interrupts;
 
-                    // Sending the signal may have found further process groups, so set their deadline again now.
+                    // Sending the signal may have found further process groups, so set the kill deadline again at once, for them too.
                     nextDeadline = now;
                 }
 
-                // If the lock is lost and ww was paused, part of the grace has already passed.
+                // If ww was suspended and notices the loss of the lock late, part of the command's grace period has already passed.
                 var grace = held.IsHeld ? s_grace : tenth + TimeSpan.FromTicks(Math.Clamp(held.Keeper.Left.Ticks, -tenth.Ticks, 0));
                 killAt = killAt < now + grace ? killAt : now + grace;
             }
@@ -168,7 +172,8 @@ internal static class GuardedProcess
     }
 
     /// <summary>
-    /// The time until the command is killed even if ww is suspended: after ww itself would have killed it, and before the lock expires.
+    /// The time from now after which a watchdog process kills the command, even if ww is suspended. That moment is after ww itself would
+    /// have killed the command, and before the lock expires.
     /// </summary>
     private static TimeSpan DeadlineOf(LockHandle held) => held.Keeper.Left + (held.Lease.TimeToLive * 0.15);
 

@@ -3,7 +3,7 @@ namespace Wetware.Cli.Locks;
 /// <summary>A running command with the processes that it has started. They are killed if ww ends first.</summary>
 internal interface IProcessGroup : IDisposable
 {
-    /// <summary>The exit code of the first process, as a shell reports it.</summary>
+    /// <summary>The exit code of the process that ww has started, as a shell reports it.</summary>
     Task<int> Exited { get; }
 
     /// <summary>The standard output, if it is captured.</summary>

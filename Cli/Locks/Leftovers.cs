@@ -1,6 +1,6 @@
 namespace Wetware.Cli.Locks;
 
-/// <summary>What happens to the processes that a command leaves behind when it ends.</summary>
+/// <summary>What happens to the processes that the command of <c>ww lock</c> leaves behind when it ends.</summary>
 internal enum Leftovers
 {
     /// <summary>The lock stays held until they have ended.</summary>

@@ -90,7 +90,7 @@ internal sealed class LockCommand
         await using var client = await connector.ConnectAsync(stop).ConfigureAwait(false);
         var locks = client.Session.Locks.In(new GroupId(parsed.GetValue(_group)));
 
-        // Use the longest lock timeout, because the client already applies the timeout of the command line.
+        // Set the time that the lock allows for the cluster's answer to its maximum, because the client already applies --timeout.
         var acquiring = locks.TryAcquireAsync(name, wait, options with { Timeout = LockLimits.TimeoutMax }, stop);
         if (wait == Timeout.InfiniteTimeSpan && parsed.GetResult("--timeout") is OptionResult { Implicit: false })
         {
@@ -131,8 +131,8 @@ internal sealed class LockCommand
         };
 
     /// <summary>
-    /// Explains that --timeout limits only the wait for the cluster, on which scripts rely. Users of flock expect it to limit the
-    /// wait for the lock.
+    /// Tells the user that --timeout limits only the wait for the cluster. Users of flock expect it to limit the wait for the lock, but
+    /// existing scripts rely on its present meaning.
     /// </summary>
     private static async Task ExplainTimeoutAsync(Task acquiring, TimeSpan timeout)
     {

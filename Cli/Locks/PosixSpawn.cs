@@ -20,8 +20,8 @@ internal static partial class PosixSpawn
     /// <summary>Starts the leader of a new process group, and returns its id.</summary>
     /// <param name="command">The program and its arguments.</param>
     /// <param name="environment">Each is NAME=VALUE.</param>
-    /// <param name="pipe">Replaces a standard stream; null for none.</param>
-    /// <param name="stream">The number of that stream.</param>
+    /// <param name="pipe">The end of a pipe that replaces one of the program's standard streams; null to replace none.</param>
+    /// <param name="stream">The file descriptor that the pipe replaces, such as 1 for standard output.</param>
     /// <exception cref="Win32Exception">It cannot be started.</exception>
     public static int Start(string[] command, string[] environment, SafeHandle? pipe, int stream)
     {

@@ -6,7 +6,9 @@ using Wetware.Client;
 
 namespace Wetware.Cli.Locks;
 
-/// <summary>A command in a process group of its own. It takes over the children and the job control signals of this process.</summary>
+/// <summary>
+/// A command in a process group of its own. This class reaps all child processes of ww, and handles ww's job control signals.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class UnixProcessGroup : IProcessGroup
 {
@@ -53,8 +55,8 @@ internal sealed class UnixProcessGroup : IProcessGroup
         (Output, _held) = (pipe, held);
         string[] environment = [.. start.Environment.Select(static one => $"{one.Key}={one.Value}")];
 
-        // Call SetDeadline once before the start, so that it is already JIT-compiled. The command then runs without the watchdog only for
-        // the time of one write.
+        // Call SetDeadline once before the start, so that it is already JIT-compiled. The watchdog, a process that kills the command if ww
+        // dies or hangs, then learns of the command after only one write to its pipe.
         SetDeadline(deadline);
         _leader = PosixSpawn.Start([start.FileName, .. start.ArgumentList], environment, pipe?.ClientSafePipeHandle, stream: 1);
         _groups.Add(_leader);

@@ -5,8 +5,9 @@ using System.Text;
 namespace Wetware.Cli.Locks;
 
 /// <summary>
-/// A process that kills the command when ww has died, or has missed a deadline. It is a shell in a group of its own, so that it starts at
-/// once, and no signal for the group or the name of ww reaches it.
+/// A process that kills the command of <c>ww lock</c> when ww has died, or has not extended the command's deadline in time. It is a shell
+/// script, so that it starts at once, and is not hit if ww is killed by name. It has its own process group, so that no signal for ww's
+/// group reaches it.
 /// </summary>
 internal sealed class Watchdog : IDisposable
 {

@@ -16,7 +16,7 @@ internal sealed partial class WindowsJob : IProcessGroup
     private const uint KillOnClose = 0x2000;
     private const int FileNotFound = 2;
 
-    /// <summary>The maximum number of processes that one call lists. Further processes are found by the next call.</summary>
+    /// <summary>The maximum number of processes that one call lists. Further processes are listed once some of these have ended.</summary>
     private const int ListedMax = 1024;
 
     private readonly nint _job = Create(0, 0);

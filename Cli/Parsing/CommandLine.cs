@@ -4,8 +4,9 @@ using System.CommandLine.Help;
 namespace Wetware.Cli.Parsing;
 
 /// <summary>
-/// A command with its options and arguments, from whichever source. The parser library gets them in an unambiguous form: each value joined
-/// to its option, and all arguments behind two dashes. So no value becomes an argument, and no argument becomes an option or a file.
+/// A command with its options and arguments, whether they were typed or come from the environment or a file. The parser library gets them
+/// in an unambiguous form: each value joined to its option, and all arguments behind two dashes. So no value becomes an argument, and no
+/// argument becomes an option or a response file (<c>@file</c>).
 /// </summary>
 /// <param name="path">The root, and the commands down to the one that runs.</param>
 internal sealed class CommandLine(IReadOnlyList<Command> path)

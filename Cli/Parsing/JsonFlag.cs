@@ -3,8 +3,8 @@ using System.CommandLine;
 namespace Wetware.Cli.Parsing;
 
 /// <summary>
-/// A <c>--json</c> that only the command line sets. WW_JSON and <c>json = true</c> also choose the format of a node's log, and scripts
-/// next to such a node rely on the plain output of this command.
+/// A <c>--json</c> that only the command line sets. An operator may set WW_JSON, or <c>json = true</c> in a configuration file, to get a
+/// node's log as JSON. Scripts that share that environment or file still expect plain text from the commands with this flag.
 /// </summary>
 internal sealed class JsonFlag : Option<bool>
 {

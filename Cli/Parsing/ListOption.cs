@@ -7,8 +7,8 @@ namespace Wetware.Cli.Parsing;
 internal sealed class ListOption(string name, params string[] aliases) : Option<string[]>(name, aliases)
 {
     /// <summary>
-    /// Splits one value into its entries. An option can replace this function, for example because the path of a Unix socket can contain
-    /// commas.
+    /// Splits one value into its entries. An option can replace this function. The default splits at commas, but not within the address of
+    /// a Unix socket, whose path can contain commas.
     /// </summary>
     public Func<string, string[]> Split { get; init; } =
         static text =>
@@ -16,6 +16,8 @@ internal sealed class ListOption(string name, params string[] aliases) : Option<
                 ? [text]
                 : ListText.Split(text);
 
-    /// <summary>If the value can be left out: whether the next word is a value, and not an argument of the command.</summary>
+    /// <summary>
+    /// For an option whose value is optional: decides whether the word after the option is its value, and not an argument of the command.
+    /// </summary>
     public Func<string, bool> IsValue { get; init; } = static _ => true;
 }

@@ -5,7 +5,10 @@ using Wetware.Host.Platform.Settings;
 
 namespace Wetware.Cli.Parsing;
 
-/// <summary>Reads the values of options and arguments with the shared readers, and writes them for the parser library.</summary>
+/// <summary>
+/// Parses the values of options and arguments by the same rules as a node's settings, and rewrites them in the canonical form that
+/// System.CommandLine accepts.
+/// </summary>
 internal static class SymbolValues
 {
     public static bool IsFlag(Option option) => (Nullable.GetUnderlyingType(option.ValueType) ?? option.ValueType) == typeof(bool);

@@ -28,7 +28,9 @@ internal sealed class WordReader
     private string? Ahead => _words.ElementAtOrDefault(_next);
 
     /// <summary>Reads the options and arguments.</summary>
-    /// <exception cref="UsageException">The first error, unless the line asks for help with an existing command.</exception>
+    /// <exception cref="UsageException">
+    /// The line has errors, and the message describes the first. Errors are ignored if the line asks for help with an existing command.
+    /// </exception>
     public CommandLine Read()
     {
         UsageException? first = null;
@@ -58,7 +60,7 @@ internal sealed class WordReader
     private bool IsArgument(string word, bool isData) =>
         isData || !(IsOption(word) || (word is "/?" or "/h" or ['@', _, ..] && Line.NextArgument is null));
 
-    /// <returns>Whether only data follows.</returns>
+    /// <returns>Whether the word is "--", after which all words are arguments.</returns>
     private bool Read(string word, bool isData)
     {
         if (IsArgument(word, isData))
@@ -147,7 +149,8 @@ internal sealed class WordReader
     }
 
     /// <summary>
-    /// Whether the next word is an option's value. A known option never is: an unset shell variable can leave an option without its value.
+    /// Whether the next word is an option's value. The name of a known option is never taken for a value, because an unset shell variable
+    /// can leave an option without its value.
     /// </summary>
     private bool IsValue(Option option, string next) =>
         SymbolValues.IsFlag(option) ? IsTruthValue(option, next)
@@ -157,8 +160,8 @@ internal sealed class WordReader
             && (Line.NextArgument is null || (option as ListOption)?.IsValue(next) != false);
 
     /// <summary>
-    /// Whether the word after a flag is the flag's value. If it could also be an optional argument, only true and false are; a 1 or
-    /// a "no" is then the argument.
+    /// Whether the word after a flag is the flag's value. If it could also be an optional argument, only "true" and "false" count as the
+    /// flag's value; a 1 or a "no" is then the argument.
     /// </summary>
     private bool IsTruthValue(Option flag, string next)
     {

@@ -8,12 +8,12 @@ namespace Wetware.Cli.Programs;
 
 /// <summary>
 /// The root of all anchors (named slots in the nodes' memory, addressed by path), for a program that runs on a client. The "first node" is
-/// the one to which the client is connected. A path that starts with a peer id leads to that node over a connection of its own. So what the
-/// program starts there does not end with the client's first node. Other paths go through the first node.
+/// the one to which the client is connected. A path that starts with a peer id leads to that node over a direct connection. So the
+/// processes that the program starts there survive the loss of the first node. Other paths go through the first node.
 /// </summary>
 /// <param name="first">The peer id of the first node.</param>
-/// <param name="root">The root anchor of the first node. Owned.</param>
-/// <param name="others">The other nodes.</param>
+/// <param name="root">The root anchor of the first node. This object disposes it.</param>
+/// <param name="others">The client's direct connections to the other nodes.</param>
 internal sealed class DirectAnchorServer(PeerId first, Anchor.Client root, DirectNodes others) : Anchor.IServer, IDisposable
 {
     /// <summary>Copies a session, and replaces its root anchor if it has one. The caller must dispose the copy.</summary>

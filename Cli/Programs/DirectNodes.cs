@@ -6,8 +6,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Cli.Programs;
 
 /// <summary>The connections of a client to further nodes, each opened at its first use. Safe for concurrent use.</summary>
-/// <param name="client">Has the addresses and the identity. Borrowed.</param>
-/// <param name="grants">The part of the client's rights that the sessions have; empty for all.</param>
+/// <param name="client">Supplies the addresses of the nodes, and the key to log in with. The caller still owns it.</param>
+/// <param name="grants">The rights to which the sessions on these connections are restricted; empty for all rights of the client.</param>
 /// <param name="warn">Called with the reason when no direct connection to a node can be opened.</param>
 internal sealed class DirectNodes(WetwareClient client, IReadOnlyList<string> grants, Action<string> warn) : IAsyncDisposable
 {
@@ -20,7 +20,10 @@ internal sealed class DirectNodes(WetwareClient client, IReadOnlyList<string> gr
     private bool _isOver;
     private int _unknown;
 
-    /// <summary>Returns a borrowed session with a node; null if its address is unknown, or if an attempt to reach it has failed.</summary>
+    /// <summary>
+    /// Returns the session with a node, which the caller must not dispose; null if the node's address is unknown, or if an attempt to reach
+    /// the node has failed.
+    /// </summary>
     public async Task<HeldSession?> FindAsync(PeerId peer, CancellationToken cancellationToken)
     {
         Task<Connected?>? known;

@@ -6,7 +6,7 @@ namespace Wetware.Cli.Programs;
 
 /// <summary>Connects a program to the console and follows it to its end, as a shell follows its child.</summary>
 /// <param name="isJson">Whether each line of its output, and its outcome, is a JSON object.</param>
-/// <param name="nodeName">Its node, if it is one of several that share the console.</param>
+/// <param name="nodeName">The name of the program's node, if several programs share the console; otherwise null.</param>
 internal sealed class ProgramRun(bool isJson, string? nodeName = null) : IDisposable
 {
     private const int CodeMask = 0xff;
@@ -47,7 +47,9 @@ internal sealed class ProgramRun(bool isJson, string? nodeName = null) : IDispos
         }
     }
 
-    /// <summary>Prints the results or the reason, and returns the exit code.</summary>
+    /// <summary>
+    /// Prints the values that the program's function has returned, or why the program was killed or trapped. Returns the exit code.
+    /// </summary>
     public int Report(ProcessOutcome outcome, string name)
     {
         _output.Dispose();

@@ -9,7 +9,10 @@ using Wetware.Wasm;
 
 namespace Wetware.Cli.Programs;
 
-/// <summary>The options of every command that starts a program: the program, its arguments and its environment.</summary>
+/// <summary>
+/// The options of every command that starts a WebAssembly program (a "ROM"): its module, its arguments, its environment, and its grants,
+/// which name the cluster's services that it may use.
+/// </summary>
 internal sealed class RomOptions
 {
     private readonly Argument<FileInfo> _rom = new("rom")
@@ -55,7 +58,7 @@ internal sealed class RomOptions
         _grant.Validators.Add(CheckGrants);
     }
 
-    /// <summary>The choice among the engines of a node, for commands that start programs there.</summary>
+    /// <summary>The option that selects a WebAssembly engine, for commands that start programs on a node.</summary>
     public Option<string> Engine { get; } =
         new("--engine") { Description = "The engine. [default: that of the node]", HelpName = "wasmtime|managed" };
 
@@ -124,12 +127,12 @@ internal sealed class RomOptions
         });
     }
 
-    /// <summary>The console of a program.</summary>
+    /// <summary>Creates the object that connects a program to the console.</summary>
     /// <param name="parsed">The command line.</param>
-    /// <param name="nodeName">The node of the program, if it is one of several.</param>
+    /// <param name="nodeName">The name of the program's node, if the program runs on several nodes; otherwise null.</param>
     public ProgramRun NewRun(ParseResult parsed, string? nodeName = null) => new(parsed.GetValue(_json), nodeName);
 
-    /// <summary>The program.</summary>
+    /// <summary>Reads the module's file. If there is no such file and the argument is the id of a blob, returns that id.</summary>
     public Rom Load(ParseResult parsed) =>
         parsed.GetValue(_rom) is { Exists: false } missing && Cid.TryParse(missing.ToString(), out var blob)
             ? new Rom(null, blob)
@@ -160,7 +163,10 @@ internal sealed class RomOptions
     /// <summary>Whether the program gets any services of a session.</summary>
     public bool IsGranted(ParseResult parsed) => Grants(parsed) is { Length: > 0 };
 
-    /// <summary>The grants for a limited session; empty if all services are granted as a whole.</summary>
+    /// <summary>
+    /// All grants, if one of them covers only a part of a service, such as <c>queues.publish=orders/*</c>. The program then needs a session
+    /// that is limited to them. Otherwise empty.
+    /// </summary>
     public string[] LimitedGrants(ParseResult parsed) => Grants(parsed) is { } grants && grants.Any(IsLimited) ? grants : [];
 
     /// <summary>Returns the session for the program's services, which is a limited one if a service is granted only in part.</summary>

@@ -10,7 +10,7 @@ namespace Wetware.Cli.Programs;
 
 /// <summary>
 /// Runs a WebAssembly program that does not import Wetware's RPC socket, directly on the streams of this process. Such a program can have
-/// no children and no capabilities, so it needs no table of processes, no RPC and no tasks, which would double its start time.
+/// no children and no capabilities, so it needs no table of processes, no RPC and no .NET tasks. Those would double its start time.
 /// </summary>
 internal static class StandaloneProgram
 {

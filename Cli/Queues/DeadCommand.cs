@@ -9,7 +9,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Queues;
 
-/// <summary><c>ww queue dead</c>: messages that have used all their attempts.</summary>
+/// <summary><c>ww queue dead</c>: lists, retries and drops dead messages, which have used up all their delivery attempts.</summary>
 internal static class DeadCommand
 {
     /// <summary>The most messages in one transaction. No progress is shown for fewer messages than this.</summary>

@@ -6,7 +6,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Queues;
 
 /// <summary>
-/// Length-prefixed messages in a byte stream. Each follows its length as four big-endian bytes, so a message can contain line breaks.
+/// Length-prefixed messages in a byte stream. Each message is preceded by its length, a 32-bit big-endian number, so a message can contain
+/// line breaks.
 /// </summary>
 internal static class Frames
 {
@@ -22,7 +23,7 @@ internal static class Frames
         return frame;
     }
 
-    /// <summary>Returns the messages that have arrived together.</summary>
+    /// <summary>Returns the messages in batches, one for each read from the input.</summary>
     /// <exception cref="CommandException">A length is above the limit of a message, or the input ends inside a frame.</exception>
     public static async IAsyncEnumerable<List<byte[]>> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -55,7 +56,7 @@ internal static class Frames
         }
     }
 
-    /// <returns>Zero while the length is incomplete.</returns>
+    /// <returns>The length from a frame's prefix; zero if fewer than four bytes have arrived.</returns>
     private static long LengthOf(ReadOnlySpan<byte> bytes) => BinaryPrimitives.TryReadUInt32BigEndian(bytes, out var length) ? length : 0;
 
     private static CommandException Failure(string what, long count) => new($"message {count + 1} {what} The {count} before it were sent");

@@ -9,7 +9,8 @@ namespace Wetware.Cli.Queues;
 internal static class IdleLimit
 {
     /// <summary>
-    /// The extra time allowed for a leased message to reach this consumer. The lease may also belong to another consumer.
+    /// How much longer to wait if the queue has leased messages but no ready ones, because one might be on its way to this consumer. The
+    /// time is short, because the leases might belong to other consumers.
     /// </summary>
     private static readonly TimeSpan s_delivery = TimeSpan.FromMilliseconds(250);
 
@@ -17,7 +18,10 @@ internal static class IdleLimit
     /// <param name="queue">The queue.</param>
     /// <param name="options">How to consume it.</param>
     /// <param name="wait">The idle time after which to end.</param>
-    /// <param name="timeout">How much longer to wait while the queue has ready messages, because a lease is slow.</param>
+    /// <param name="timeout">
+    /// How much longer to wait if the queue has ready messages after <c>wait</c>. The queue is then not idle, and the lease request is only
+    /// slow.
+    /// </param>
     /// <param name="stop">Interrupts the wait.</param>
     public static async IAsyncEnumerable<Lease> ConsumeAsync(
         PartitionedQueue queue,

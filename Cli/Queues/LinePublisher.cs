@@ -17,7 +17,10 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
     private long _done;
 
     /// <param name="input">The lines, in the batches in which they arrive.</param>
-    /// <returns>The numbers of all lines, and of those that the queue has not added.</returns>
+    /// <returns>
+    /// The number of all lines, of those skipped as duplicates, and of those refused because the queue has reached its limit of accepted
+    /// messages.
+    /// </returns>
     /// <exception cref="WetwareException">A line has failed. The message says how many were published.</exception>
     public async Task<(long All, long Duplicates, long Refused)> RunAsync(IAsyncEnumerable<List<byte[]>> input)
     {
@@ -25,8 +28,8 @@ internal sealed class LinePublisher(QueueClient queues, PartitionedQueue queue, 
         var read = 0L;
         await foreach (var lines in input.SelectMany(static all => all.Chunk(BatchCountMax)).ConfigureAwait(false))
         {
-            // Send one transaction for each partition. A transaction across partitions would forward its messages later, through outbox
-            // queues, and could not report what a partition refuses.
+            // Send one transaction for each partition. A transaction across partitions would only store the messages for other partitions
+            // in an outbox (a queue from which they are forwarded later), and so could not report what those partitions refuse.
             var parts = lines.Select(line => (Number: ++read, Bytes: line)).GroupBy(line => queue.Choose(OptionsOf(line.Bytes)));
             try
             {

@@ -58,7 +58,7 @@ internal static class QueueConsumeCommand
 
     /// <param name="leases">Starts the consumer.</param>
     /// <param name="countMax">The number of messages after which to stop.</param>
-    /// <param name="text">The form of a line; null for frames.</param>
+    /// <param name="text">Formats a message as a line; null to print each message after a length prefix (<c>--framed</c>).</param>
     /// <returns>The number of messages that were printed.</returns>
     private static async Task<ulong> ConsumeAsync(Func<ConsumeOptions, IAsyncEnumerable<Lease>> leases, ulong countMax, MessageText? text)
     {

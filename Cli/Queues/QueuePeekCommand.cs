@@ -13,7 +13,8 @@ namespace Wetware.Cli.Queues;
 internal static class QueuePeekCommand
 {
     /// <summary>
-    /// The time between two commits of a reader's position. After a crash, the messages since the last commit are read again.
+    /// The time between two commits of the position that the cluster stores for a named reader (<c>--reader</c>). After a crash, the
+    /// messages since the last commit are read again.
     /// </summary>
     private static readonly TimeSpan s_commitAfter = TimeSpan.FromSeconds(1);
 
@@ -96,7 +97,7 @@ internal static class QueuePeekCommand
         }
     }
 
-    /// <summary>Prints messages, and commits the position after them.</summary>
+    /// <summary>Prints messages. With a named reader, it also stores the position after the last printed message in the cluster.</summary>
     internal static async Task PrintAsync(
         IAsyncEnumerable<ScannedMessage> messages,
         ulong countMax,

@@ -38,7 +38,7 @@ internal static class QueueText
             """;
     }
 
-    /// <summary>A JSON object with the same content.</summary>
+    /// <summary>The queue's options and counts as a JSON object.</summary>
     public static string Json(QueueInfo queue) =>
         JsonSerializer.Serialize(
             new

@@ -37,7 +37,10 @@ internal static class QueueUpdateCommand
         });
     }
 
-    /// <summary>Prints a warning for each problem that keeps dead letters from being moved out of this queue or into it.</summary>
+    /// <summary>
+    /// Prints a warning for each problem that keeps dead letters (messages that have used up their delivery attempts) from being moved out
+    /// of this queue or into it.
+    /// </summary>
     public static async Task WarnAsync(QueueClient queues, string name, TimeSpan timeout, CancellationToken stop)
     {
         var warnings = await RequestTimeout

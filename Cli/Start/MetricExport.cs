@@ -6,8 +6,9 @@ using OpenTelemetry.Resources;
 namespace Wetware.Cli.Start;
 
 /// <summary>
-/// Exports the metrics of a meter. The SDK never frees a cumulative series, so the series of deleted queues and lost peers would eventually
-/// use up its limit. When that happens, this class replaces the MeterProvider, which a backend sees as a reset. Safe for concurrent use.
+/// Exports the metrics of a meter. The OpenTelemetry SDK never frees a cumulative series, so the series of deleted queues and lost peers
+/// would eventually use up its limit of series for each metric. When that happens, this class replaces the MeterProvider, which a backend
+/// sees as a reset. Safe for concurrent use.
 /// </summary>
 internal sealed class MetricExport : IDisposable
 {

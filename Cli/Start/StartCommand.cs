@@ -13,7 +13,10 @@ namespace Wetware.Cli.Start;
 /// <summary><c>ww start</c>: runs a node until the process is asked to stop.</summary>
 internal static class StartCommand
 {
-    /// <summary>If the log is damaged again within this time, the disk is failing, and the process ends.</summary>
+    /// <summary>
+    /// If the Raft log is found damaged again within this time after a restart for its repair, the disk is taken to be failing, and the
+    /// process ends.
+    /// </summary>
     private static readonly TimeSpan s_repairsApart = TimeSpan.FromMinutes(1);
 
     public static Command Create()
@@ -52,8 +55,8 @@ internal static class StartCommand
     {
         Exposure.Check(options);
 
-        // Other empty variables count as unset. An empty WW_POLICY_FILE is refused, because running without a policy would give every
-        // admitted peer all rights.
+        // Other empty variables count as unset. An empty WW_POLICY_FILE is refused, because running without an access policy would let
+        // every admitted client read and change all data.
         if (
             options is { PolicyFile: null } and ({ Authority: not null } or { Allow.Count: > 0 })
             && Environment.GetEnvironmentVariable("WW_POLICY_FILE") is ""

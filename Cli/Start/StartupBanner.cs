@@ -8,8 +8,8 @@ namespace Wetware.Cli.Start;
 internal static class StartupBanner
 {
     /// <summary>
-    /// Prints the node's identity, and then "ready" once it can serve requests. With JSON, "ready" is left out, because programs query the
-    /// status.
+    /// Prints the node's identity, and then "ready" once it can serve requests. With JSON, "ready" is left out, because a program that
+    /// reads the JSON can ask the node for its status instead.
     /// </summary>
     public static async Task PrintAsync(WetwareNode node, string? http, bool json, CancellationToken cancellationToken)
     {

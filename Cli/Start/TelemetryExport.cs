@@ -58,7 +58,10 @@ internal sealed class TelemetryExport : IDisposable
     private static TelemetryExport Start(PeerId peer, OtlpVariables traces, OtlpVariables metrics, ILogger logger) =>
         new(peer, traces, metrics, logger);
 
-    /// <summary>An invalid variable does not stop the node, as OpenTelemetry's specification asks.</summary>
+    /// <summary>
+    /// Starts the export of one signal. OpenTelemetry's specification asks that an invalid variable must not stop the application, so the
+    /// error is only logged.
+    /// </summary>
     private static IDisposable? TryStart(string signal, OtlpVariables variables, ILogger logger, Func<IDisposable> start)
     {
         if (variables.Endpoint is not { } endpoint)

@@ -4,7 +4,9 @@ using Wetware.Cli.ConsoleIO;
 
 namespace Wetware.Cli.Topics;
 
-/// <summary><c>ww publish</c>: publishes to a topic.</summary>
+/// <summary>
+/// <c>ww publish</c>: publishes messages to a topic. Unlike a queue, a topic delivers each message to all its subscribers, at most once.
+/// </summary>
 internal static class PublishCommand
 {
     public static Command Create()
