@@ -5,12 +5,15 @@ namespace Wetware.Linearizability;
 
 /// <summary>
 /// Checks linearizability without a search, by verifying an order that the system under test provides: the log index of each reply. A read
-/// follows the write at its index, and reads at one index are ordered by invocation. The indexes need not be trusted, because every order
-/// that passes is a linearization. It takes O(n log n) time.
+/// is ordered after the write that has the same index, and reads with equal indexes are ordered by invocation. The indexes need not be
+/// trusted, because every order that passes is a linearization. It takes O(n log n) time.
 /// </summary>
 public static class Certificate
 {
-    /// <summary>Returns null if the order proves the history linearizable, and otherwise why not. Another order may still do so.</summary>
+    /// <summary>
+    /// Returns null if the order proves the history linearizable, and otherwise why not. A fault does not disprove linearizability: another
+    /// order may be valid.
+    /// </summary>
     /// <param name="model">A model with one outcome for each call, and with <c>IsReadOnly</c> if reads bypass the log.</param>
     /// <param name="replies">The operations, in any order.</param>
     /// <exception cref="ArgumentException">The model is nondeterministic, or its partitions share a state.</exception>
@@ -91,8 +94,8 @@ public static class Certificate
     }
 
     /// <summary>
-    /// Sorts by insertion, which takes linear time because the replies are usually almost in order. It gives up if that takes too many
-    /// moves.
+    /// Sorts by insertion, which takes linear time because the replies are usually almost in order. If that takes too many moves, it falls
+    /// back on the base library's sort.
     /// </summary>
     private static void SortAlmostSorted(ulong[] keys, int[] items)
     {

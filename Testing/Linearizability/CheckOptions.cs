@@ -21,7 +21,7 @@ public sealed record CheckOptions
     /// <summary>The longest time to minimize a counterexample. After it, the smallest so far is reported. 5 s by default.</summary>
     public TimeSpan MinimizeTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The deadline that the search and all reports share, as in <see cref="Budget.Deadline"/>.</summary>
+    /// <summary>The Stopwatch timestamp by which both the search and the computation of its reports must end.</summary>
     internal long Deadline { get; init; } = long.MaxValue;
 
     internal Budget Start(CancellationToken cancellationToken)

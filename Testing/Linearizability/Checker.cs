@@ -7,9 +7,11 @@ namespace Wetware.Linearizability;
 /// <summary>Decides whether a history is linearizable (Herlihy and Wing, 1990).</summary>
 public static class Checker
 {
-    /// <summary>Checks a history against a model, on the calling thread. A history without a known outcome is undecided.</summary>
+    /// <summary>Checks a history against a model, on the calling thread. The verdict is undecided if no call has a known outcome.</summary>
     /// <param name="model">What the object does when one thread uses it.</param>
-    /// <param name="history">The operations, in any order. The result refers to it, so do not change it afterwards.</param>
+    /// <param name="history">
+    /// The operations, in any order. The result keeps a reference to this list, so do not change the list afterwards.
+    /// </param>
     /// <param name="options">The budgets.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     /// <exception cref="ArgumentException">An operation returns before it is invoked.</exception>
@@ -36,7 +38,9 @@ public static class Checker
         );
     }
 
-    /// <summary>Checks a history with a reusable checker. <c>origins</c> has the line and key of each operation from a file.</summary>
+    /// <summary>
+    /// Checks a history with a reusable checker. If the history comes from a file, <c>origins</c> has the line and key of each operation.
+    /// </summary>
     internal static CheckResult Check<TState, TInput, TOutput>(
         PartitionChecker<TState, TInput, TOutput> checker,
         Operation<TInput, TOutput>[] history,
@@ -80,7 +84,8 @@ public static class Checker
             return result;
         }
 
-        // If the partitions' linearizations cannot be merged without breaking a client's call order, check those partitions jointly.
+        // Each partition (independent part of the object) has passed on its own. If their linearizations cannot be merged without breaking
+        // a client's call order, check those partitions jointly.
         for (var groups = partitions; ClientOrder.FindCycle(history, previous, groups, budget) is [_, ..] cycle; )
         {
             var joint = new Partition(default, [.. cycle.SelectMany(static group => group.Positions).Order()]);

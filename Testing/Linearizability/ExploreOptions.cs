@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Wetware.Linearizability;
 
 /// <summary>
-/// How many programs and schedules <see cref="Explorer"/> tries. No budget is a time, so a seed gives the same result on every host.
+/// How many programs (generated sets of concurrent calls) and schedules (interleavings of their threads) <see cref="Explorer"/> tries.
+/// These budgets are counts, not times, so a seed gives the same result on every host.
 /// </summary>
 public sealed record ExploreOptions
 {
@@ -15,7 +16,7 @@ public sealed record ExploreOptions
 
     /// <summary>
     /// The maximum number of schedules for each program; 40 by default. A program gets fewer if its schedules average more than 5,000
-    /// steps.
+    /// steps, such as memory accesses and loop iterations, or if only one schedule is possible.
     /// </summary>
     public int Schedules { get; init; } = 40;
 
@@ -48,12 +49,15 @@ public sealed record ExploreOptions
     /// <inheritdoc cref="FuzzOptions.OutcomeOf"/>
     public Func<Exception, CallOutcome?>? OutcomeOf { get; init; }
 
-    /// <summary>The real time after which a thread that waits outside the scheduler's control ends the test. 30 s by default.</summary>
+    /// <summary>
+    /// The real time for which a thread may wait outside the scheduler's control, as for I/O. After it, the test fails with a
+    /// <c>NotSupportedException</c>. 30 s by default.
+    /// </summary>
     public TimeSpan UncontrolledTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The longest jump of virtual time while threads could run. Such jumps let a distant timer or timeout race with those threads. No
-    /// limit by default. With zero, only timers that are due within 100 ms race.
+    /// How far virtual time may jump ahead to a timer while some thread is ready to run. Such a jump simulates a stall, and lets a distant
+    /// timer or timeout race with that thread. No limit by default. With zero, only timers that are due within 100 ms race.
     /// </summary>
     public TimeSpan TimeJumpMax { get; init; } = TimeSpan.MaxValue;
 

@@ -8,8 +8,9 @@ namespace Wetware.Linearizability;
 
 /// <summary>
 /// Tests an object under controlled schedules. Its code and its libraries are rewritten and loaded again, with a possible thread switch
-/// before each access to shared memory. Only one thread runs at a time, in virtual time. A seed decides the programs and the schedules, so
-/// it replays a failure exactly. The functions that you pass run on copies of what they capture.
+/// before each access to shared memory. Only one thread runs at a time, in virtual time. A seed decides the programs (the generated
+/// concurrent calls) and the schedules (the interleavings of the threads), so it replays a failure exactly. The functions that you pass run
+/// on copies of what they capture.
 /// </summary>
 public static class Explorer
 {
@@ -59,8 +60,10 @@ public static class Explorer
         return Fuzzer.OnOwnThread(() => Run(model, calls, subject, options, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Tests code without a model. It starts its own tasks or threads, and throws if something is wrong.</summary>
-    /// <param name="scenario">The code. It runs once for each schedule of each of the programs in the options.</param>
+    /// <summary>Tests code without a model. That code starts its own tasks or threads, and throws if something is wrong.</summary>
+    /// <param name="scenario">
+    /// The code. It runs once for each schedule: up to <c>Programs</c> times <c>Schedules</c> of the options.
+    /// </param>
     /// <param name="options">The number of schedules.</param>
     /// <param name="cancellationToken">Cancels the test.</param>
     /// <exception cref="LinearizabilityException">The scenario throws or never ends.</exception>

@@ -3,7 +3,10 @@ using System.Globalization;
 
 namespace Wetware.Linearizability;
 
-/// <summary>How many programs are generated, how large they are, and how they run.</summary>
+/// <summary>
+/// How many programs are generated, how large they are, and how they run. A program is a list of calls for each of several concurrent
+/// clients.
+/// </summary>
 public sealed record FuzzOptions
 {
     /// <summary>The defaults.</summary>
@@ -22,8 +25,8 @@ public sealed record FuzzOptions
     public int CallsMax { get; init; } = 4;
 
     /// <summary>
-    /// How often a program runs, because a race shows only in some runs. By default up to 2,000 times, for at most 0.1 s. During shrinking,
-    /// both limits are five times as high.
+    /// How often each program runs, because a race shows only in some runs. If null, the default, a program runs 2,000 times or for 0.1 s,
+    /// whichever ends first. While a failing program is shrunk, the limits are up to five times as high.
     /// </summary>
     public int? Runs { get; init; }
 
@@ -48,13 +51,15 @@ public sealed record FuzzOptions
     /// <summary>The longest time to shrink a failing program. After it, the smallest so far is reported. 20 s by default.</summary>
     public TimeSpan ShrinkTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Where the timeline of a failure is written; null for nowhere. By default, <c>linearizability</c> beside the tests.</summary>
+    /// <summary>
+    /// The folder for the HTML timeline of a failure; null writes none. By default, <c>linearizability</c> in the tests' output folder.
+    /// </summary>
     public string? ReportFolder { get; init; } = Path.Combine(AppContext.BaseDirectory, "linearizability");
 
     /// <summary>Receives the counts of a test that passes.</summary>
     public Action<FuzzSummary>? OnPassed { get; init; }
 
-    /// <summary>The budgets for the check of each run.</summary>
+    /// <summary>The limits on time and memory for checking the history of each run.</summary>
     public CheckOptions Check { get; init; } = CheckOptions.Default;
 
     /// <summary>Checks the options, and returns the seed.</summary>

@@ -2,7 +2,7 @@ namespace Wetware.Linearizability;
 
 /// <summary>What a passing test has covered.</summary>
 /// <param name="Seed">Its seed.</param>
-/// <param name="Runs">The runs of all its programs.</param>
+/// <param name="Runs">The total number of runs of all its generated programs.</param>
 /// <param name="OverlappingRuns">The number of runs in which calls overlapped.</param>
 /// <param name="Calls">The calls of all runs. A call that was left waiting, as the model allows, has an unknown outcome.</param>
 public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, CallCounts Calls)

@@ -5,8 +5,9 @@ namespace Wetware.Linearizability;
 
 /// <summary>
 /// Generates concurrent programs, runs them on a real object, and checks each history against a model. A failure is shrunk and thrown, so
-/// it works in any test framework. A seed decides the programs, but not how the system schedules their threads. For that,
-/// use <see cref="Explorer"/>. Only real threads show missing barriers and torn values, and can call a service.
+/// it works in any test framework. A seed decides the programs, but not how the system schedules their threads. To replay the schedule too,
+/// use <see cref="Explorer"/>. But only the fuzzer's freely running threads show missing memory barriers and values that the processor
+/// tears, and can call an external service.
 /// </summary>
 public static class Fuzzer
 {
@@ -17,7 +18,9 @@ public static class Fuzzer
     /// <param name="execute">Makes a call and returns its output.</param>
     /// <param name="options">The number and the size of the programs.</param>
     /// <param name="cancellationToken">Cancels the test.</param>
-    /// <exception cref="LinearizabilityException">A history is not linearizable or is undecided, a call throws or hangs, or none overlap.</exception>
+    /// <exception cref="LinearizabilityException">
+    /// A history is not linearizable or is undecided, a call throws or hangs, or calls overlap in too few runs.
+    /// </exception>
     public static void Fuzz<TState, TInput, TOutput, TSystem>(
         this Model<TState, TInput, TOutput> model,
         Arbitrary<TInput> calls,

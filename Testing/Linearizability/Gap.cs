@@ -2,7 +2,7 @@ namespace Wetware.Linearizability;
 
 /// <summary>Something that a passing test has not checked.</summary>
 /// <param name="Kind">Its kind.</param>
-/// <param name="Name">The name of what was not checked: a place in the code, a type, an assembly or a host.</param>
+/// <param name="Name">The name of what was not checked: a place in the code, a type, an assembly or a simulated host.</param>
 public sealed record Gap(GapKinds Kind, string Name)
 {
     /// <inheritdoc/>

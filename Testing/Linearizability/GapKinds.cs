@@ -16,11 +16,15 @@ public enum GapKinds
     /// </summary>
     Timer = 1 << 0,
 
-    /// <summary>A timeout expired because time jumped while threads could run, and its exception ended the run.</summary>
+    /// <summary>
+    /// A timeout expired because virtual time jumped ahead while threads were ready to run, which simulates a stall. The timeout's
+    /// exception ended the run, so that run was not judged.
+    /// </summary>
     EarlyTimeout = 1 << 1,
 
     /// <summary>
-    /// An assembly was not rewritten, so each call into it ran without a thread switch. This fails the test if the assembly has no file.
+    /// An assembly was not rewritten, so each call into it ran without a thread switch. This fails the test if the assembly was loaded from
+    /// memory, not from a file.
     /// </summary>
     Assembly = 1 << 2,
 
@@ -43,15 +47,18 @@ public enum GapKinds
     /// </summary>
     StaticFields = 1 << 5,
 
-    /// <summary>No run of a scenario had two threads at work at once. This fails the test if no run had a second thread at all.</summary>
+    /// <summary>
+    /// No run of a scenario (a test without a model) had two threads at work at once. This fails the test if no run had a second thread at
+    /// all.
+    /// </summary>
     SingleThread = 1 << 6,
 
     /// <summary>An assertion failed, and its exception was caught or lost. It fails the test.</summary>
     CaughtAssertion = 1 << 7,
 
     /// <summary>
-    /// A run of the cluster simulator had faults, and none of them hit this host. This fails the test if the host is not exempt from
-    /// faults, and its program ends before the faults in all runs.
+    /// A run of the cluster simulator injected faults, and none of them hit the simulated host that the gap names. This fails the test if
+    /// the host is not exempt from faults, and in every run its program ends before the faults.
     /// </summary>
     HostWithoutFault = 1 << 8,
 

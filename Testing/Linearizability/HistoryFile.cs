@@ -65,8 +65,8 @@ public sealed class HistoryFile
     }
 
     /// <summary>Checks the history against one of the <see cref="Models"/>. Its reports name the lines of the file.</summary>
-    /// <exception cref="HistoryFormatException">The model does not have a call or an output of the file.</exception>
-    /// <exception cref="ArgumentException">There is no such model, or it cannot have the initial value.</exception>
+    /// <exception cref="HistoryFormatException">The file has a call or an output that the model does not support.</exception>
+    /// <exception cref="ArgumentException">There is no such model, or the option <c>Initial</c> is not a valid state for it.</exception>
     public CheckResult Check(string model, CheckOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= CheckOptions.Default;

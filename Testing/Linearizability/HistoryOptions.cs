@@ -1,6 +1,9 @@
 namespace Wetware.Linearizability;
 
-/// <summary>What the events of a history file mean, where recorders and other checkers differ.</summary>
+/// <summary>
+/// What the events of a history file mean, in the cases where recording tools and other linearizability checkers, such as Knossos and
+/// Porcupine, disagree.
+/// </summary>
 public sealed record HistoryOptions
 {
     /// <summary>The defaults.</summary>
@@ -13,8 +16,8 @@ public sealed record HistoryOptions
     public string? Initial { get; init; }
 
     /// <summary>
-    /// Whether each value is a pair of an independent key and a value. By default, this is assumed if some call has the argument <c>[key,
-    /// null]</c>.
+    /// Whether the file covers several independent objects, so that each value is a pair of an object's key and the actual value. By
+    /// default, this is assumed if a call such as a read has the argument <c>[key, null]</c>.
     /// </summary>
     public bool? HasIndependentKeys { get; init; }
 

@@ -3,7 +3,7 @@ namespace Wetware.Linearizability;
 /// <summary>The limits of checking, each with its unit and its reason.</summary>
 internal static class Limits
 {
-    /// <summary>The longest event of a history file, in characters. A longer one is bad input.</summary>
+    /// <summary>The longest event of a history file, in characters. A file with a longer one is rejected.</summary>
     public const int EventCharsMax = 1 << 22;
 
     /// <summary>
@@ -11,7 +11,10 @@ internal static class Limits
     /// </summary>
     public const int NestingMax = 64;
 
-    /// <summary>The maximum number of operations in a history file. Checking even this many would take too long for a test.</summary>
+    /// <summary>
+    /// The maximum number of operations in a history file; a file with more is rejected. Checking even this many would take too long for a
+    /// test.
+    /// </summary>
     public const int FileOperationsMax = 1 << 24;
 
     /// <summary>
@@ -25,8 +28,8 @@ internal static class Limits
     public const int OperationBytes = 96;
 
     /// <summary>
-    /// The bytes per operation of a file that count against the memory budget, besides its values: for a growing list, and two converted
-    /// copies.
+    /// The bytes per operation of a file that count against the memory budget, besides its values. They cover its entry in a growing list,
+    /// and the two copies that are made to check it against a model.
     /// </summary>
     public const int FileOperationBytes = 512;
 
@@ -51,7 +54,8 @@ internal static class Limits
     public const int ValueCharsMax = 400;
 
     /// <summary>
-    /// The number of search steps that a partition gets in the first round, before the other partitions have had their turn.
+    /// The number of steps of a short search. Each partition (independent part of the object) first gets only this many, so that a slow one
+    /// cannot hide a failure in another. The trial searches for a report use it too.
     /// </summary>
     public static long QuickSteps(int operations) => 100_000 + (100L * operations);
 }

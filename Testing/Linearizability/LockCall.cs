@@ -2,7 +2,10 @@ namespace Wetware.Linearizability;
 
 /// <summary>A call of <see cref="Model.Lock"/>.</summary>
 /// <param name="Verb">The kind of call.</param>
-/// <param name="Owner">Who calls; null for a lock that anybody may release.</param>
+/// <param name="Owner">
+/// The caller's identity. A release succeeds only with the same owner as the acquire, so use null in all calls for a lock that anybody may
+/// release.
+/// </param>
 public readonly record struct LockCall(Verb Verb, object? Owner = null)
 {
     /// <summary>Tries to take the lock. The call's output is true if it got the lock, and false if the lock was held.</summary>

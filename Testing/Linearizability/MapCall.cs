@@ -18,7 +18,7 @@ public readonly record struct MapCall<TKey, TValue>(Verb Verb, TKey Key, TValue?
     /// </summary>
     public static MapCall<TKey, TValue> Remove(TKey key) => new(Verb.Remove, key);
 
-    /// <summary>Concatenates two values as text. Its output is ignored.</summary>
+    /// <summary>Appends a value to the key's current value, both as text. The call's output is ignored.</summary>
     public static MapCall<TKey, TValue> Append(TKey key, TValue value) => new(Verb.Append, key, value);
 
     /// <summary>Writes a key if it has the expected value. The call's output is true if it swapped, and otherwise false.</summary>

@@ -31,13 +31,13 @@ public static class Model
         return new(initial) { Outcomes = outcomes };
     }
 
-    /// <summary>A register with reads and writes. <see cref="RegisterCall{T}"/> gives the outputs.</summary>
+    /// <summary>A register with reads and writes. <see cref="RegisterCall{T}"/> documents the output of each call.</summary>
     public static Model<T?, RegisterCall<T>, object?> Register<T>(T? initial = default) => Register(initial, hasSwap: false);
 
-    /// <summary>A register that also has compare-and-swap. <see cref="RegisterCall{T}"/> gives the outputs.</summary>
+    /// <summary>A register that also has compare-and-swap. <see cref="RegisterCall{T}"/> documents the output of each call.</summary>
     public static Model<T?, RegisterCall<T>, object?> CasRegister<T>(T? initial = default) => Register(initial, hasSwap: true);
 
-    /// <summary>A map, partitioned by key. <see cref="MapCall{TKey, TValue}"/> gives the outputs.</summary>
+    /// <summary>A map, partitioned by key. <see cref="MapCall{TKey, TValue}"/> documents the output of each call.</summary>
     /// <param name="missing">What a key without a value reads as.</param>
     public static Model<object?, MapCall<TKey, TValue>, object?> Map<TKey, TValue>(object? missing = null)
     {
@@ -73,8 +73,10 @@ public static class Model
         };
     }
 
-    /// <summary>A set. <see cref="SetCall{T}"/> gives the outputs.</summary>
-    /// <param name="readsAll">Whether calls read the whole set. Without such calls, it is partitioned by element, which is faster.</param>
+    /// <summary>A set. <see cref="SetCall{T}"/> documents the output of each call.</summary>
+    /// <param name="readsAll">
+    /// Whether the history may contain reads of the whole set. If false, the calls on each element are checked separately, which is faster.
+    /// </param>
     public static Model<ImmutableHashSet<T>, SetCall<T>, object?> Set<T>(bool readsAll = false) =>
         new(ImmutableHashSet.Create<T>(new ValueComparer<T>()))
         {
@@ -97,7 +99,7 @@ public static class Model
             IsBuiltIn = true,
         };
 
-    /// <summary>A counter. <see cref="CounterCall"/> gives the outputs.</summary>
+    /// <summary>A counter. <see cref="CounterCall"/> documents the output of each call.</summary>
     public static Model<long, CounterCall, long?> Counter(long initial = 0) =>
         new(initial)
         {
@@ -107,7 +109,8 @@ public static class Model
         };
 
     /// <summary>
-    /// A FIFO queue. <see cref="QueueCall{T}"/> gives the outputs. If no value is enqueued twice, a check takes O(n log n) time.
+    /// A FIFO queue. <see cref="QueueCall{T}"/> documents the output of each call. If no value is enqueued twice, a check takes O(n log n)
+    /// time.
     /// </summary>
     public static Model<ImmutableArray<T>, QueueCall<T>, object?> Queue<T>()
         where T : notnull
@@ -127,7 +130,9 @@ public static class Model
         };
     }
 
-    /// <summary>A queue that delivers its values in any order. It has the calls and the speed of <see cref="Queue{T}"/>.</summary>
+    /// <summary>
+    /// A queue that delivers its values in any order. It has the same calls as <see cref="Queue{T}"/>, and is checked as fast.
+    /// </summary>
     public static Model<ImmutableArray<T>, QueueCall<T>, object?> UnorderedQueue<T>()
         where T : notnull
     {
@@ -181,7 +186,7 @@ public static class Model
             IsBuiltIn = true,
         };
 
-    /// <summary>A lock that is not reentrant. <see cref="LockCall"/> gives the outputs.</summary>
+    /// <summary>A lock that is not reentrant. <see cref="LockCall"/> documents the output of each call.</summary>
     public static Model<(bool IsHeld, object? Owner), LockCall, bool> Lock()
     {
         var owners = new ValueComparer<object?>();

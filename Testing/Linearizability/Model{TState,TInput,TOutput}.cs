@@ -31,7 +31,8 @@ public sealed record Model<TState, TInput, TOutput>
         get;
         init
         {
-            // A custom comparison invalidates the shortcuts of a built-in model, so clear them. Built-in models set them after this.
+            // A custom comparison invalidates the shortcuts of a built-in model, so clear them. A built-in model's initializer therefore
+            // sets them after this property.
 field =
                 value;
             Monitor = null;
@@ -41,8 +42,8 @@ field =
     }
 
     /// <summary>
-    /// Whether a call may wait in a state, like a take from an empty queue. A fuzzer reports no deadlock for it. A call for which a
-    /// nondeterministic model has no outcome may always wait.
+    /// Whether a call is allowed to block in a state, like a take from an empty queue. A test reports no deadlock for such a call. A call
+    /// for which a nondeterministic model has no outcome may always wait.
     /// </summary>
     public Func<TState, TInput, bool>? MayBlock { get; init; }
 
@@ -63,14 +64,14 @@ field =
     internal Func<TInput, TOutput, bool>? HadNoEffect { get; init; }
 
     /// <summary>
-    /// Whether the output is wrong in the state, and in all states that follow without a call that <see cref="Resets"/>. Then the search
-    /// backtracks early. For example, appending never changes the start of a text.
+    /// Whether the output is wrong in the state, and in all states that follow without a call for which <see cref="Resets"/> is true, such
+    /// as an overwrite. Then the search backtracks early. For example, appending never changes the start of a text.
     /// </summary>
     internal Func<TState, TInput, TOutput, bool>? Excludes { get; init; }
 
     internal Func<TInput, bool>? Resets { get; init; }
 
-    /// <summary>Decides some histories without a search.</summary>
+    /// <summary>Creates, for an initial state, a specialized checker that decides some histories without a search.</summary>
     internal Func<TState, IMonitor<TInput, TOutput>?>? Monitor { get; init; }
 
     /// <summary>Whether this is a built-in model, whose steps are known never to mutate a state.</summary>

@@ -12,7 +12,10 @@ public sealed class Recorder<TInput, TOutput>
     private readonly Structure? _outputs = Fingerprints.IsImmutable(typeof(TOutput)) ? null : new();
     private long _clock;
 
-    /// <summary>Call this just before the call itself. Its outcome is unknown until you report another.</summary>
+    /// <summary>
+    /// Records the invocation of a call; use it just before you make that call. The call's outcome is unknown until you report one through
+    /// the returned object.
+    /// </summary>
     /// <param name="client">The caller, for reports.</param>
     /// <param name="input">The call and its arguments.</param>
     public PendingCall<TInput, TOutput> Begin(int client, TInput input)
@@ -44,7 +47,8 @@ public sealed class Recorder<TInput, TOutput>
     /// <exception cref="InvalidOperationException">An output has changed since it was recorded, as a reused buffer does.</exception>
     public IReadOnlyList<Operation<TInput, TOutput>> ToHistory()
     {
-        // Cut the history at one instant. A call that returns after it may have observed a call that the enumeration misses.
+        // Cut the history at one instant, and treat the outcome of a call that returns later as unknown. Such a call may have observed
+        // another call that starts too late to be listed here.
         var now = Volatile.Read(ref _clock);
         return [.. _calls.Select(call => call.At(now)).Where(call => call.Invoked <= now).OrderBy(static call => call.Invoked)];
     }

@@ -22,7 +22,8 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
     public bool WasLenient { get; set; }
 
     /// <summary>
-    /// Whether wrongly reporting two values as equal is harmless, because each passing order is replayed without this comparison.
+    /// Whether wrongly reporting two values as equal is harmless. It is in the search for a linearization, because each order that the
+    /// search finds is verified by replaying it on the model.
     /// </summary>
     public bool IsVerified { get; init; }
 
@@ -124,8 +125,8 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
     int IEqualityComparer<object?>.GetHashCode(object obj) => Hash(obj);
 
     /// <summary>
-    /// Whether to compare a plain collection with a custom one by items only. A model may return an array for whatever collection
-    /// type the system returns.
+    /// Whether to compare a plain collection (one of the base library) with a custom one by items only. A model may return an array for
+    /// whatever collection type the system returns.
     /// </summary>
     private static bool ListsItemsOf(Shape plain, Shape other, object value) =>
         plain.IsPlainCollection && !other.IsPlainCollection && other.Equality != Equality.Document && value is IEnumerable;
@@ -143,8 +144,8 @@ internal sealed class Structure(bool isExact = false) : IEqualityComparer<object
 
     /// <summary>
     /// Compares the fields of two collections beyond their items. The fields that a subclass adds to a library collection are
-    /// state. In any other collection they may be only the layout of the items, as in a ring buffer, so a difference proves
-    /// nothing.
+    /// state. In any other collection, the fields might be only the layout of the items, as in a ring buffer. A difference then proves
+    /// nothing, so the method throws, unless <c>IsVerified</c> is set.
     /// </summary>
     private bool HaveSameExtras(object left, Shape shape, object right, Shape other)
     {

@@ -5,7 +5,7 @@ namespace Wetware.Linearizability.Engine;
 /// <summary>The resource limits of a search.</summary>
 /// <param name="Deadline">A <see cref="Stopwatch"/> timestamp.</param>
 /// <param name="BytesMax">The maximum memory for the search's tables and states, in bytes.</param>
-/// <param name="StepsMax">The maximum number of search steps.</param>
+/// <param name="StepsMax">The maximum number of search steps. Zero still allows a check that needs no search.</param>
 /// <param name="Cancellation">Ends the search as the deadline does.</param>
 internal readonly record struct Budget(long Deadline, long BytesMax, long StepsMax, CancellationToken Cancellation)
 {

@@ -46,8 +46,9 @@ internal static class ClientOrder
     }
 
     /// <summary>
-    /// Tries to merge the valid orders of the partitions into one. The times alone always allow that, but each client's own order of calls
-    /// may not. Example: within one tick, A writes x and then reads the old y, while B writes y and then reads the old x.
+    /// Tries to merge the valid orders of the partitions (the independent parts of the object) into one. The times alone always allow that,
+    /// but each client's own order of calls may not. Example: within one tick, A writes x and then reads the old y, while B writes y and
+    /// then reads the old x.
     /// </summary>
     /// <returns>The partitions whose orders form a cycle; none if they can be merged.</returns>
     public static List<Partition> FindCycle<TInput, TOutput>(
@@ -64,8 +65,8 @@ internal static class ClientOrder
             partition.Positions.ForEach(at => owners[at] = number);
         }
 
-        // Place operations in the order of their returns. Whatever must precede the earliest return was invoked before it, so only
-        // the client order, never the times, can form a cycle.
+        // Place operations in the order of their returns. Every operation that must precede the unplaced operation with the earliest return
+        // was invoked before that return. So the times never form a cycle; only the order of a client's calls can.
         var (wanted, isWanted) = (new Stack<int>(), new bool[partitions.Count]);
         foreach (var earliest in Enumerable.Range(0, history.Length).Where(at => history[at].IsKnown).OrderBy(at => history[at].End))
         {

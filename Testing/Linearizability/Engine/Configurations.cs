@@ -6,8 +6,8 @@ namespace Wetware.Linearizability.Engine;
 /// <summary>
 /// The configurations (search states) that a linearizability search has visited. Each is stored as a few 64-bit words: the first return
 /// whose operation is not linearized yet, the model's state, the operations linearized ahead of that return, and the linearized open
-/// operations (those with an unknown outcome). A configuration is not added if an otherwise equal one has used only a subset of its open
-/// operations, because it allows nothing more.
+/// operations (those with an unknown outcome). A new configuration is not added if a stored one differs only by having linearized a subset
+/// of those open operations: the stored one has more of them left, so it allows everything that the new one does.
 /// </summary>
 internal sealed class Configurations
 {
@@ -23,10 +23,12 @@ internal sealed class Configurations
     /// <summary>The number of words of a configuration.</summary>
     public int Stride { get; private set; }
 
-    /// <summary>Whether another configuration fits within the limit.</summary>
+    /// <summary>Whether another configuration fits within the maximum size of the one array that holds them all.</summary>
     public bool HasRoom => (long)(Count + 1) * Stride <= Limits.ConfigurationWordsMax;
 
-    /// <summary>The memory of the stored configurations, in arrays that are half empty after they have grown.</summary>
+    /// <summary>
+    /// The estimated bytes of the stored configurations. They count twice, because an array is half empty after it has grown.
+    /// </summary>
     public long Bytes => 2L * Count * ((Stride * sizeof(ulong)) + (2 * sizeof(int)));
 
     public void Reset(int keyWords, int openWords)

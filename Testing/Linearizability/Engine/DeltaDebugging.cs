@@ -3,7 +3,9 @@ namespace Wetware.Linearizability.Engine;
 /// <summary>Minimizes a failing list (Zeller and Hildebrandt, 2002).</summary>
 internal static class DeltaDebugging
 {
-    /// <summary>Removes ever shorter runs of items, until no single item can be removed or the time is over.</summary>
+    /// <summary>
+    /// Removes ever shorter ranges of items, as long as the rest still fails, until no single item can be removed or the time is over.
+    /// </summary>
     public static T[] Minimize<T>(T[] items, Func<T[], bool> stillFails, Budget budget)
     {
         for (var run = items.Length; run > 0 && !budget.IsLate; )

@@ -6,7 +6,7 @@ namespace Wetware.Linearizability.Engine;
 internal interface IMonitor<TInput, TOutput>
 {
     /// <summary>Decides a history; returns null if it is not of a form that this checker supports.</summary>
-    /// <param name="history">The operations of one partition.</param>
+    /// <param name="history">The operations on one independent part of the object, such as one key of a map.</param>
     /// <param name="order">
     /// An empty list. For a linearizable history, it receives the positions in a valid order. Otherwise, it may receive an order that is
     /// valid up to the operation that is probably wrong.
@@ -25,7 +25,8 @@ internal interface IMonitor<TInput, TOutput>
 
     /// <summary>
     /// Before a search, simplifies the operations with an unknown outcome whose effects no call has observed. An operation that no valid
-    /// order needs gets the call id <see cref="Schedule.Pruned"/>, and interchangeable operations get the same call id.
+    /// order needs gets the call id <see cref="Schedule.Pruned"/>, and interchangeable operations get the same call id. The ids are changed
+    /// in <c>calls</c>, which has one for each operation.
     /// </summary>
     void Prune(Operation<TInput, TOutput>[] history, int[] calls, Budget budget) { }
 }

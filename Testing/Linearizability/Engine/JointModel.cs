@@ -3,7 +3,8 @@ using System.Collections.Immutable;
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
-/// Combines several partitions into one model, for partitions that must be checked together because of <see cref="ClientOrder"/>.
+/// Combines several partitions (independent parts of an object) into one model. They must be checked together if their separate valid
+/// orders cannot be merged without reordering a client's calls; see <see cref="ClientOrder"/>.
 /// </summary>
 internal static class JointModel
 {

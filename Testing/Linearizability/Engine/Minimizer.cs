@@ -4,14 +4,14 @@ namespace Wetware.Linearizability.Engine;
 /// Reduces a non-linearizable partition (the operations on one independent part of the object) to a small counterexample. It first finds
 /// the culprit: the earliest return that no order explains. Then it removes other operations. Removing an arbitrary write could create a
 /// failure that never happened, such as a read of a value that nobody wrote. So the remaining operations must fail in the same way. They
-/// must pass if the culprit gets the output that it should have had. And if the culprit's output was right at an earlier time, that must
-/// stay so.
+/// must pass if the culprit gets the output that it should have had. And if the culprit's output would have been right at an earlier time,
+/// as that of a stale read, that must stay so.
 /// </summary>
 internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState, TInput, TOutput> checker, Budget budget)
 {
     /// <summary>
-    /// Returns the positions of a sub-history that is not linearizable, and the position of the culprit; -1 if time ran out before it was
-    /// found.
+    /// Returns the positions of a sub-history that is not linearizable, and the position of the culprit. If the budget runs out before the
+    /// culprit is found, its position is -1.
     /// </summary>
     public (int[] Kept, int Culprit) Minimize(Operation<TInput, TOutput>[] all)
     {
@@ -64,7 +64,7 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
 
     /// <summary>
     /// The history as it was known when the operation at <c>last</c> returned. Operations that end later get an unknown outcome, so they
-    /// constrain nothing.
+    /// may take effect or not, and their outputs are ignored.
     /// </summary>
     public static Operation<TInput, TOutput>[] Cut(Operation<TInput, TOutput>[] all, int last)
     {

@@ -3,8 +3,8 @@ using Wetware.Linearizability.Values;
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
-/// The transitions of one model over the calls of one partition. For a nondeterministic model, a state of the search is the set of the
-/// states that the model can be in.
+/// The transitions of one model over the calls of one partition (an independent part of the object). For a nondeterministic model, a state
+/// of the search is the set of the states that the model can be in.
 /// </summary>
 internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
 {
@@ -21,7 +21,10 @@ internal sealed class ModelTransitions<TState, TInput, TOutput> : Transitions
     private readonly Fingerprints? _prints;
     private long _stateBytes;
 
-    /// <summary>The bytes that this thread had allocated before the current outcome.</summary>
+    /// <summary>
+    /// The bytes that this thread had allocated before the model computed its latest outcome. The increase since then is taken as the size
+    /// of the new state.
+    /// </summary>
     private long _allocated;
 
     /// <param name="model">The model.</param>

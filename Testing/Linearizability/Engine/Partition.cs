@@ -4,7 +4,10 @@ using Wetware.Linearizability.Values;
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>The operations on one independent part of an object. A history is linearizable if each of its partitions is.</summary>
-/// <param name="Key">The key of the independent object in a history file, and the model's partition key. Either may be null.</param>
+/// <param name="Key">
+/// <c>Object</c> is the key that a history file gives if it covers several independent objects. <c>Part</c> is the model's partition key.
+/// Either may be null.
+/// </param>
 /// <param name="Positions">The positions in the history, without failed operations.</param>
 internal sealed record Partition((object? Object, object? Part) Key, List<int> Positions)
 {

@@ -24,13 +24,19 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
 
     public IMonitor<TInput, TOutput>? Monitor { get; } = model.Monitor?.Invoke(model.Initial);
 
-    /// <summary>The valid order that got furthest in the last check or search, as positions in its operations.</summary>
+    /// <summary>
+    /// The order that the last check or search found, as positions in the operations that it was given. After a failed search, it is the
+    /// valid partial order that got furthest.
+    /// </summary>
     public List<int> Order { get; } = [];
 
     /// <summary>The number of steps of the last search.</summary>
     public long Steps => _search.Nodes;
 
-    /// <summary>Whether states are compared exactly, because the model has told apart states that are equal by content.</summary>
+    /// <summary>
+    /// Whether states are compared in every detail, such as the order in a hash table. It is set once the model has behaved differently in
+    /// two states with equal content.
+    /// </summary>
     public bool IsExact { get; set; }
 
     private ModelTransitions<TState, TInput, TOutput> Table => IsExact ? _exact ??= new(model, isExact: true) : _lenient;
@@ -79,7 +85,10 @@ internal sealed class PartitionChecker<TState, TInput, TOutput>(Model<TState, TI
         }
     }
 
-    /// <summary>The state after each operation of the last search's order, and the model's output if there is only one.</summary>
+    /// <summary>
+    /// The state after each operation of the last search's order, and the output if the model is deterministic. The first <c>skipped</c>
+    /// operations get an empty text for their state.
+    /// </summary>
     public IEnumerable<(int Position, string State, (TOutput Value, bool Exists) Output)> Replay(int skipped)
     {
         var state = Transitions.InitialState;

@@ -20,11 +20,12 @@ internal sealed class Schedule
     private readonly List<int> _candidates = [];
     private Range[] _ranges = [];
 
-    /// <summary>For each operation with a return: its position, its call, whether it only reads, and its slot.</summary>
+    /// <summary>The operations with a return, indexed by their number. Return p is the return of operation p.</summary>
     public ScheduledCall[] Returned { get; private set; } = [];
 
     /// <summary>
-    /// The operations with an unknown outcome ("open"). Their slot holds the previous open operation with the same call, or -1.
+    /// The operations with an unknown outcome ("open"). They occupy no slot. Instead, their <c>Slot</c> is the index in this array of the
+    /// previous interchangeable operation, or -1.
     /// </summary>
     public ScheduledCall[] Open { get; private set; } = [];
 
@@ -32,14 +33,16 @@ internal sealed class Schedule
     public int[] OpenVisible { get; private set; } = [];
 
     /// <summary>
-    /// For each return p, the highest number of an operation that resets the state and was invoked before p. It is the largest possible
-    /// number if one such operation is open, and -1 if there is none.
+    /// For each return p, the highest number of an operation that resets the state, as an overwrite does, and was invoked no later than p.
+    /// It is <c>int.MaxValue</c> if one such operation is open, and -1 if there is none.
     /// </summary>
     public int[] LastReset { get; private set; } = [];
 
     public int SlotCount { get; private set; }
 
-    /// <summary>Whether any operation has an <see cref="ScheduledCall.After"/>.</summary>
+    /// <summary>
+    /// Whether any operation must follow its client's previous call although their times touch; see <see cref="ScheduledCall.After"/>.
+    /// </summary>
     public bool HasClientOrder { get; private set; }
 
     /// <summary>
@@ -59,7 +62,10 @@ internal sealed class Schedule
     /// <param name="calls">Interned calls, by position.</param>
     /// <param name="reads">Whether a call only reads, by position.</param>
     /// <param name="resets">Whether a call resets the state, by position.</param>
-    /// <param name="previous">See <see cref="ClientOrder.Previous"/>.</param>
+    /// <param name="previous">
+    /// For each position, the same client's call that must precede it although their times touch, or -1. Null if no call has one. See
+    /// <see cref="ClientOrder.Previous"/>.
+    /// </param>
     /// <param name="budget">The limits on time and memory.</param>
     public void Load(long[] invoked, long[] returned, int[] calls, bool[] reads, bool[] resets, int[]? previous, Budget budget)
     {

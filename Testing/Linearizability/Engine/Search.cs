@@ -3,11 +3,11 @@ using Wetware.Core;
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
-/// Searches a linearization for one partition of a history, with the algorithm of Wing and Gong, Lowe's memory of visited configurations,
-/// and just-in-time linearization. A configuration consists of the first return whose operation is not linearized yet, the model's state,
-/// and the operations linearized ahead of that return. An open call is one whose outcome is unknown. Reads with a correct answer are
-/// linearized at once and never branch. After its arrays have grown, a step allocates nothing. In the worst case, the time is exponential
-/// in the number of concurrent operations.
+/// Searches a linearization for one partition of a history (the operations on one independent part of the object), with the algorithm of
+/// Wing and Gong, Lowe's memory of visited configurations, and just-in-time linearization. A configuration consists of the first return
+/// whose operation is not linearized yet, the model's state, and the operations linearized ahead of that return. An open call is one whose
+/// outcome is unknown. Reads with a correct answer are linearized at once and never branch. After its arrays have grown, a step allocates
+/// nothing. In the worst case, the time is exponential in the number of concurrent operations.
 /// </summary>
 internal sealed class Search
 {
@@ -26,10 +26,10 @@ internal sealed class Search
     /// <summary>The number of configurations that the last run expanded.</summary>
     public long Nodes { get; private set; }
 
-    /// <summary>The valid partial order that got past the most returns, as positions in the history. Valid until the next run.</summary>
+    /// <summary>The valid partial order that got past the most returns, as positions in the partition. Valid until the next run.</summary>
     public ReadOnlySpan<int> Best => _trail.Best;
 
-    /// <param name="schedule">The part to linearize.</param>
+    /// <param name="schedule">The operations to linearize.</param>
     /// <param name="transitions">The model, with ids in place of its states and calls.</param>
     /// <param name="budget">Checked before each step.</param>
     public Verdict Run(Schedule schedule, Transitions transitions, Budget budget)
@@ -160,8 +160,8 @@ internal sealed class Search
             return false;
         }
 
-        // Prune if this call overwrites the unobserved open call before it, as a write overwrites a write. The order without that
-        // open call reaches the same state, and is at least as good.
+        // Prune if the previous call in the order is an open call whose effect no read has seen, and this call overwrites that effect, as a
+        // write overwrites a write. The order without that open call reaches the same state, and is at least as good.
         if (_frames[_depth - 1].Unobserved is not Observed and var without && _transitions.Next(without, call.Call) == next)
         {
             return false;
@@ -174,7 +174,8 @@ internal sealed class Search
         return true;
     }
 
-    // Linearizes all correct reads, and passes all returns of linearized operations. Repeats this until nothing changes.
+    // Linearizes each read in progress whose output fits the state, and moves past the next return if its operation is linearized. Repeats
+    // this until nothing changes. Returns true if no return is left.
     private bool Settle()
     {
         var p = (int)(_scratch[0] >> 32);
@@ -241,7 +242,9 @@ internal sealed class Search
         } while (_schedule.HasClientOrder && _trail.Length > before);
     }
 
-    /// <summary>Whether the call may be linearized now: the call that it must follow by client order is linearized already.</summary>
+    /// <summary>
+    /// Whether the call may be linearized now: its client's previous call, if it must follow that, is linearized already.
+    /// </summary>
     private bool IsDue(in ScheduledCall call, ReadOnlySpan<ulong> here, int p) =>
         call.After < p || Has(here, 1, _schedule.Returned[call.After].Slot);
 

@@ -8,7 +8,7 @@ internal sealed class StepTable
     /// <summary>The result for a pair of state and call that is not cached yet.</summary>
     public const int Unknown = -2;
 
-    /// <summary>The result for a call whose answer is wrong in the state.</summary>
+    /// <summary>The result for a call whose recorded output the model cannot give in that state.</summary>
     public const int Illegal = -1;
 
     private const int CapacityMin = 64;
@@ -25,7 +25,9 @@ internal sealed class StepTable
         Array.Fill(_keys, Vacant);
     }
 
-    /// <summary>The memory of its entries, in arrays that are a quarter full after they have grown.</summary>
+    /// <summary>
+    /// The estimated bytes of the entries. They count four times, because the arrays are a quarter full after they have grown.
+    /// </summary>
     public long Bytes => 4L * _count * (sizeof(ulong) + sizeof(int));
 
     public void Clear()

@@ -1,7 +1,8 @@
 namespace Wetware.Linearizability.Engine;
 
 /// <summary>
-/// The order of linearized operations on the search's current path, and the order on the path that has got past the most returns.
+/// The order of linearized operations on the search's current path, and the best order so far. The search goes through the returns of the
+/// operations in time order, and the best order is the one that got past the most returns.
 /// </summary>
 internal sealed class Trail
 {
@@ -11,14 +12,14 @@ internal sealed class Trail
     private int _bestReturns;
 
     /// <summary>
-    /// The length of the common prefix of the current and the best order. So an operation is copied at most once for each time it is
-    /// pushed.
+    /// The length of the common prefix of the current and the best order. Only the rest is copied when the current order becomes the best,
+    /// so an operation is copied at most once for each time it is pushed.
     /// </summary>
     private int _common;
 
     public int Length { get; private set; }
 
-    /// <summary>The order that satisfied the most returns, as positions in the partition.</summary>
+    /// <summary>The best order, as positions among the operations that are searched.</summary>
     public ReadOnlySpan<int> Best => _best.AsSpan(0, _bestLength);
 
     public void Reset(int operations)

@@ -19,14 +19,17 @@ internal abstract class Transitions
 
     protected abstract long StateBytes { get; }
 
-    /// <summary>The state after a call, or <see cref="StepTable.Illegal"/>.</summary>
+    /// <summary>The state after a call, or <see cref="StepTable.Illegal"/> if the call's recorded output is wrong in this state.</summary>
     public int Next(int state, int call)
     {
         var next = _steps.Find(state, call);
         return next != StepTable.Unknown ? next : Learn(state, call);
     }
 
-    /// <summary>Whether a call's recorded output is wrong in this state and in all later ones, until some call resets the state.</summary>
+    /// <summary>
+    /// Whether a call's recorded output is wrong in this state and in all later ones, until some call resets the state. For example,
+    /// appends never change the start of a text, but an overwrite does.
+    /// </summary>
     public bool Excludes(int state, int call)
     {
         var known = _excluded.Find(state, call);

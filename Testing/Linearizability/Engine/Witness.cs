@@ -10,8 +10,11 @@ internal static class Witness
     /// Whether the order contains each operation with a known outcome exactly once, and respects their order in real time.
     /// </summary>
     /// <param name="history">The operations.</param>
-    /// <param name="order">Their positions.</param>
-    /// <param name="previous">See <see cref="ClientOrder.Previous"/>.</param>
+    /// <param name="order">The order to verify, as positions in the history.</param>
+    /// <param name="previous">
+    /// For each position, the same client's call that must precede it although their times touch, or -1. Null if no call has one. See
+    /// <see cref="ClientOrder.Previous"/>.
+    /// </param>
     public static bool IsInTime<TInput, TOutput>(Operation<TInput, TOutput>[] history, List<int> order, int[]? previous = null)
     {
         var (isPlaced, latest, known) = (new bool[history.Length], long.MinValue, 0);

@@ -7,8 +7,8 @@ using Wetware.Linearizability.Weaving;
 namespace Wetware.Linearizability.Exploring;
 
 /// <summary>
-/// Runs a test program once on controlled threads, and records its history. Client 0 also makes the calls that run alone, before and after
-/// the concurrent clients.
+/// Runs a test program once on threads that the scheduler controls, and records its history. Client 0 also makes the calls that run alone,
+/// before and after the concurrent clients.
 /// </summary>
 internal sealed class ControlledRun<TInput, TOutput>(
     Scheduler scheduler,
@@ -19,7 +19,8 @@ internal sealed class ControlledRun<TInput, TOutput>(
 )
 {
     /// <summary>
-    /// The ids of client 0's two scheduler activities that are not calls: starting the clients, and disposing of the object.
+    /// The scheduler counts a thread's steps within an activity, which is usually a call. These are the ids of client 0's two other
+    /// activities: starting the clients, and disposing of the object.
     /// </summary>
     private const int Starting = 1 << 20;
     private const int Disposing = Starting + 1;
@@ -35,7 +36,8 @@ internal sealed class ControlledRun<TInput, TOutput>(
     public FailedAssertions Assertions { get; } = new();
 
     /// <summary>
-    /// The first exception of an unawaited task that indicates a bug; null if there is none. See <see cref="DiscardedTasks.FirstBug"/>.
+    /// The first exception of an unawaited task whose type indicates a bug, such as a null reference; null if there is none. See
+    /// <see cref="DiscardedTasks.FirstBug"/>.
     /// </summary>
     public Exception? Unawaited { get; set; }
 
@@ -44,7 +46,10 @@ internal sealed class ControlledRun<TInput, TOutput>(
     /// <summary>The position in the history of the call that has thrown the exception that failed the run; null for none.</summary>
     public int? Thrower { get; private set; }
 
-    /// <summary>An exception from the test's own code, as opposed to the object under test.</summary>
+    /// <summary>
+    /// An exception from copying a call or an output, or from the option <c>OutcomeOf</c>. It is a mistake in the test, not a bug in the
+    /// object under test.
+    /// </summary>
     public ExceptionDispatchInfo? Mistake { get; private set; }
 
     public void Start(ConcurrentProgram<PlannedCall<TInput>> program) => Start(program, 0, () => Lead(program));
@@ -126,7 +131,7 @@ internal sealed class ControlledRun<TInput, TOutput>(
     }
 
     /// <summary>
-    /// Runs the test's own code without preemption, and records an exception as a <c>Mistake</c>. Throws if the run has ended.
+    /// Runs code that is not under test without preemption, and records an exception as a <c>Mistake</c>. Throws if the run has ended.
     /// </summary>
     private T Atomically<T>(Func<T> work)
     {

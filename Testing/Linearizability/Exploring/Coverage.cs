@@ -5,7 +5,7 @@ using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Exploring;
 
-/// <summary>Follows the runs of one test, and lists what they have not checked.</summary>
+/// <summary>Observes the runs of one test, and lists what they have not checked. A site is a place in the rewritten code.</summary>
 /// <param name="sandbox">The rewritten code.</param>
 /// <param name="races">The race detector of the test.</param>
 /// <param name="generators">Tracks the packages that generate code at run time.</param>
@@ -50,7 +50,10 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
                 .ThenBy(static gap => gap.Name, StringComparer.Ordinal)
         );
 
-    /// <summary>The source location of a timer or pause that many runs have set and none has fired; null if there is none.</summary>
+    /// <summary>
+    /// The source location of a timer, sleep or delay that at least <c>TimerRunsMin</c> runs have set and none has fired; null if there is
+    /// none.
+    /// </summary>
     public string? StarvedTimer =>
         _timerRuns
             .Where(one => one.Value >= TimerRunsMin && !_hasFired[one.Key] && !_overtaken.Contains(one.Key))

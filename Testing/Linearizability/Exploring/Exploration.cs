@@ -7,19 +7,22 @@ using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Exploring;
 
-/// <summary>One test under controlled schedules. Invariant: nothing in it depends on real time, except for giving up.</summary>
+/// <summary>
+/// Runs one test, whose thread switches the scheduler chooses. Invariant: nothing in it depends on real time, except the timeouts after
+/// which it gives up.
+/// </summary>
 internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 {
     /// <summary>
-    /// The step budget of an average schedule. It is also the number of steps without progress after which the model is asked whether the
-    /// calls may block.
+    /// The scheduler steps that a schedule may take on average; a program with longer schedules gets fewer of them. It is also the number
+    /// of steps without progress after which the model is asked whether the calls may block.
     /// </summary>
     private const int UsualSteps = 5_000;
 
     /// <summary>The number of calls whose recording and checking cost as much as running one short schedule.</summary>
     private const int UsualCalls = 16;
 
-    /// <summary>How many times longer than a call the creation of the object may take.</summary>
+    /// <summary>The factor by which the option <c>StepsMax</c>, the limit for a livelock, is raised while the object is created.</summary>
     private const int CreationFactor = 100;
 
     /// <summary>The minimum number of schedules for each program, however many steps they take.</summary>
@@ -106,7 +109,8 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
                 ).Shrink(shrinker);
                 var finding = least.Describe();
 
-                // Format the exception now: printing a stack trace may load assemblies, which the sandbox cannot do later.
+                // Format the exception here: printing a stack trace may load assemblies, which the sandbox with the rewritten code cannot
+                // do once it is unloaded.
                 _ = finding.Exception?.ToString();
                 var text = _isScenario
                     ? $"schedule {runs}, shrunk from {first.Switches.Length} switches to {least.Switches.Length}"
@@ -211,7 +215,8 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             && _scheduler.Failure?.GetBaseException() is TimeoutException or OperationCanceledException
         )
         {
-            // Virtual time jumped while threads could run, so this timeout is no bug. Record it as a gap in the coverage.
+            // Virtual time jumped while threads could run, so this timeout comes from a simulated stall and is no bug. Record it as a gap
+            // in the coverage.
             _coverage.Add(GapKinds.EarlyTimeout, _scheduler.Failure.GetBaseException().GetType().Name);
             return null;
         }

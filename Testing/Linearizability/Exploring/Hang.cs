@@ -4,7 +4,7 @@ using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Exploring;
 
-/// <summary>The threads of a run that cannot end, as they were before they were unwound.</summary>
+/// <summary>Describes a run that cannot end: the states of its threads, captured before the scheduler aborts them.</summary>
 /// <param name="threads">The scheduler's threads.</param>
 /// <param name="steps">The number of steps without progress, for a livelock; null if all threads are blocked.</param>
 /// <param name="hasModel">Whether the test has a model; false for a test that only runs a scenario function.</param>

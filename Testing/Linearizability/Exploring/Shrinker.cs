@@ -17,7 +17,9 @@ internal sealed class Shrinker<TState, TInput, TOutput>(
     int clientsMax
 )
 {
-    /// <summary>A program with at most this many calls is not mutated: it is small enough.</summary>
+    /// <summary>
+    /// A program with at most this many calls is not mutated (changed at random; see <c>Mutations</c>): it is small enough.
+    /// </summary>
     private const int FewCalls = 4;
 
     /// <summary>A program with more calls than this is not mutated: it probably needs them to fill the object.</summary>

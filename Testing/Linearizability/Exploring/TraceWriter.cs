@@ -12,7 +12,8 @@ using Wetware.Linearizability.Weaving;
 namespace Wetware.Linearizability.Exploring;
 
 /// <summary>
-/// Turns the steps of a run into text, with a row for each source line. A call that ran without a thread switch gets a single row.
+/// Turns the steps of a run into text, with a row for each source line. A call that overlapped no other call and ran without a thread
+/// switch gets a single row.
 /// </summary>
 internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps, Operation<TInput, TOutput>[] history)
 {

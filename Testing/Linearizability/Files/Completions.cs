@@ -1,8 +1,8 @@
 namespace Wetware.Linearizability.Files;
 
 /// <summary>
-/// Extracts the output of a call from the field "value" or "result" of its completion event in a history file. A field that is neither an
-/// output nor a repeat of the argument is refused.
+/// Extracts the output of a call from the field "value" or "result" of its completion event in a history file. It throws if such a field
+/// holds something that is neither a possible output of the call nor a repeat of its argument.
 /// </summary>
 internal sealed class Completions
 {
@@ -29,7 +29,8 @@ internal sealed class Completions
         };
 
     /// <summary>
-    /// Validates the completion event of a call that has no output. It may repeat the argument or confirm success, but say nothing else.
+    /// Validates the completion event of a call that has no output. The event may repeat the argument or confirm success; anything else
+    /// throws.
     /// </summary>
     public string Done(Operation<FileCall, bool> one)
     {

@@ -3,7 +3,10 @@ using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Files;
 
-/// <summary>Joins each invocation with the next completion of its process. The order of the events is the order in time.</summary>
+/// <summary>
+/// Joins each invocation event of a history file with the next completion event of the same process, which is Jepsen's word for a client.
+/// The order of the events is the order in time.
+/// </summary>
 internal sealed class EventPairing
 {
     private readonly Structure _values = new();
@@ -18,7 +21,7 @@ internal sealed class EventPairing
     /// <summary>The operations paired so far. Each output is stored in the operation's <c>FileCall</c>, not in its <c>Output</c>.</summary>
     public List<Operation<FileCall, bool>> Operations { get; } = [];
 
-    /// <summary>The estimated memory of the operations, with their translation for a model.</summary>
+    /// <summary>The estimated bytes of the operations, including the copies that are made later to check them against a model.</summary>
     public long Bytes { get; private set; }
 
     public bool IsTextLog { get; private set; }
@@ -27,7 +30,8 @@ internal sealed class EventPairing
     public bool HasIntervals => _hasTimes == true;
 
     /// <summary>
-    /// The rank of each event when sorted by the file's "time" field, or else by its "index" field; null unless every event has that field.
+    /// The rank of each event when sorted by the file's "time" field, or else by its "index" field; null unless every event has a time, or
+    /// every event has a distinct index.
     /// </summary>
     public int[]? Clock { get; private set; }
 
@@ -156,7 +160,10 @@ internal sealed class EventPairing
         return _stamps.Count - 1;
     }
 
-    /// <summary>The client id of a process: its own number if that is a free int, and otherwise an unused one.</summary>
+    /// <summary>
+    /// The client id of a process: the process's own number if that is a non-negative int which no other process has taken, and otherwise
+    /// an unused number.
+    /// </summary>
     private int ClientOf(object process)
     {
         if (!_clients.TryGetValue(process, out var client))

@@ -9,7 +9,7 @@ namespace Wetware.Linearizability.Files;
 /// <param name="Exponent">The power of ten by which they are multiplied.</param>
 internal sealed record ExactNumber(string Digits, long Exponent)
 {
-    /// <summary>The digits of the largest <see cref="long"/>.</summary>
+    /// <summary>The number of digits of the largest <see cref="long"/>.</summary>
     private const int WholeDigitsMax = 19;
 
     /// <summary>

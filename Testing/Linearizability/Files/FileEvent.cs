@@ -5,7 +5,7 @@ namespace Wetware.Linearizability.Files;
 /// <summary>
 /// An invocation or a completion, in the terms of Jepsen. Values are null, booleans, numbers, strings, arrays and dictionaries.
 /// </summary>
-/// <param name="Line">Where it starts.</param>
+/// <param name="Line">The line of the history file in which the event starts.</param>
 /// <param name="Process">The client.</param>
 /// <param name="Type">invoke, ok, fail or info.</param>
 /// <param name="Function">The name of the call.</param>
@@ -75,7 +75,8 @@ internal sealed record FileEvent(int Line, object? Process, string? Type, string
             StrayOutput = type is null or "ok" && result is null ? Array.Find(s_otherOutputs, IsStray) : null,
         };
 
-        // Whether the field holds an output that would be ignored. The sum after an add counts, even if it equals the argument.
+        // Whether the field holds an output that would be ignored. A field that repeats "value" is no output, except for a number after an
+        // add: that may be the new sum, even if it equals the argument.
         bool IsStray(string name) =>
             field(name) is { } other
             && (name, other) is not (("ok" or "success", true) or (_, "ok" or "OK"))

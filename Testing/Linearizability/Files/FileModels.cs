@@ -96,7 +96,8 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
 
     private (LockCall, bool) Lock(Recorded one)
     {
-        // A line that describes a whole call has only one value. If that is a boolean, it is the output, not the lock's owner.
+        // A line that describes a whole call, instead of its invocation or its completion, has one value for both argument and output. If
+        // that is a boolean, it is the output, not the lock's owner.
         var (owner, flag) = one.Input is { Argument: bool }
             ? (null, _outputs.Read(one) as bool?)
             : (one.Input.Argument, _outputs.Flag(one));
@@ -213,7 +214,8 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
         );
         return Check(Model.Map<object, object>() with { Initial = Read(_initial) }, Map, keyed: false);
 
-        // A remove has no argument, so true or false is its output even in a line that is a whole call.
+        // A remove has no argument, so a value of true or false is its output. That holds even if one line describes the whole call, where
+        // the value would otherwise count as a repeat of the argument.
         bool? Removed(Recorded one) =>
             _outputs.Flag(one.Input.Value is bool or "" ? one with { Input = one.Input with { Argument = "" } } : one);
 
@@ -237,8 +239,8 @@ internal sealed class FileModels(Recorded[] calls, HistoryOptions meaning, bool 
     }
 
     /// <summary>
-    /// Refuses a file in which no call has a value. If a recorder uses another name for that field, all calls would write and read null,
-    /// and every history would pass.
+    /// Refuses a file in which no call has a value. If the program that recorded the file uses another name for the field "value", all
+    /// calls would write and read null, and every history would pass.
     /// </summary>
     private void RequireValues()
     {

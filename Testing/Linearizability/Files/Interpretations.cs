@@ -34,8 +34,8 @@ internal sealed class Interpretations(EventPairing events, string model, CheckOp
             }
         }
 
-        // Try the other interpretation only where it could change the verdict. Treating a failed swap as a mismatch can only turn a
-        // pass into a failure, and treating a null read as unknown can only do the opposite.
+        // Try the other interpretation only where it could change the verdict. Treating a failed compare-and-swap as proof that the value
+        // differed can only turn a pass into a failure, and treating a null read as unknown can only do the opposite.
         if (chosen.FailedSwapIsMismatch is null && events.IsTextLog != passes && calls.Exists(IsFailedSwap))
         {
             Compare(
@@ -89,7 +89,10 @@ internal sealed class Interpretations(EventPairing events, string model, CheckOp
     private static bool IsFailedSwap(Operation<FileCall, bool> one) =>
         one is { Outcome: CallOutcome.Failed, Input: { Function: "cas", HasError: false, Value: not string } };
 
-    /// <summary>Whether the call shows that the file uses independent keys, such as a read with the argument [key, null].</summary>
+    /// <summary>
+    /// Whether the call shows that the file covers several independent objects, so that each value is a pair [key, value]. A read with the
+    /// argument [key, null] is an example.
+    /// </summary>
     private static bool ShowsKey(Operation<FileCall, bool> one) =>
         one.Input switch
         {

@@ -3,7 +3,9 @@ using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Files;
 
-/// <summary>Reads characters, counts lines, and limits the size of an event.</summary>
+/// <summary>
+/// Reads the characters of a history file, and counts its lines. It throws if one event (a record of the file) is too long.
+/// </summary>
 internal sealed class Scanner(TextReader text, int firstLine = 1, int bufferChars = 1 << 14)
 {
     public const int End = -1;
@@ -14,7 +16,7 @@ internal sealed class Scanner(TextReader text, int firstLine = 1, int bufferChar
     private int _length;
     private int _eventChars;
 
-    /// <summary>Checked whenever the buffer is filled.</summary>
+    /// <summary>The limits on time and memory. They are checked whenever the buffer is refilled.</summary>
     public Budget Budget { get; init; } = Budget.Unlimited;
 
     /// <summary>The line of the next character.</summary>

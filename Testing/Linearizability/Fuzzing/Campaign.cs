@@ -5,8 +5,8 @@ using Wetware.Core;
 namespace Wetware.Linearizability.Fuzzing;
 
 /// <summary>
-/// One test: generates programs, runs each many times, and shrinks the first that fails. FsCheck generates and shrinks the calls. Its
-/// runner is not used, because it tries a simpler value only once, and a race needs many runs.
+/// One test: generates programs, runs each many times, and shrinks the first that fails. FsCheck generates and shrinks the calls. FsCheck's
+/// own runner is not used, because it tries a simpler value only once, and a race needs many runs.
 /// </summary>
 internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
     Model<TState, TInput, TOutput> model,
@@ -21,14 +21,16 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
     /// </summary>
     private const int ShrinkEffort = 5;
 
-    /// <summary>A shrinking pass is not repeated for a program with at most this many calls.</summary>
+    /// <summary>
+    /// A program with at most this many calls is small enough: a shrinking pass that found nothing simpler is not repeated for it.
+    /// </summary>
     private const int FewCalls = 4;
 
     private const int RunsDefault = 2_000;
 
     /// <summary>
-    /// The upper limit, per program, on how many runs with overlapping calls a test aims for. A test that reaches less than a tenth of its
-    /// target fails, because it has checked too little.
+    /// A test aims for overlapping calls in a tenth of its runs, but in no more than this many runs per program. A test that reaches less
+    /// than a tenth of that target fails, because it has checked too little.
     /// </summary>
     private const int OverlapsPerProgram = 20;
 
@@ -87,7 +89,7 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
     {
         var started = Stopwatch.GetTimestamp();
 
-        // Most simpler programs fail at once, so a cheap pass comes first.
+        // If a simpler program fails at all, it usually does so in its first runs. So a pass with few runs for each comes first.
         foreach (var effort in new[] { 1, ShrinkEffort })
         {
             for (var triesAgain = true; triesAgain && finding.CanShrink; )
@@ -104,8 +106,8 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
                     }
                 }
 
-                // Rerun the failing program. If it passes too, load on the host may be keeping its threads from overlapping. Then
-                // this shrinking pass has proved nothing, and is repeated.
+                // No simpler program has failed, so rerun the one that is known to fail. If it passes too, load on the host may be keeping
+                // its threads from overlapping. Then this shrinking pass has proved nothing, and is repeated.
                 if (
                     !triesAgain
                     && effort == ShrinkEffort

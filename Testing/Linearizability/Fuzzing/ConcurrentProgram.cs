@@ -9,14 +9,14 @@ namespace Wetware.Linearizability.Fuzzing;
 /// </summary>
 internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Clients, TInput[] After)
 {
-    /// <summary>The size for FsCheck's generators in the last program, as in its own runner.</summary>
+    /// <summary>The size parameter that FsCheck's generators reach by the last program of a test, as in FsCheck's own runner.</summary>
     public const int SizeMax = 100;
 
     public int Count => Before.Length + Clients.Sum(static calls => calls.Length) + After.Length;
 
     public TInput[][] Parts => [Before, .. Clients, After];
 
-    /// <summary>The program with these <see cref="Parts"/>, without idle clients.</summary>
+    /// <summary>The program with these <see cref="Parts"/>: Before, each client, and After. Clients without calls are dropped.</summary>
     public static ConcurrentProgram<TInput> Of(TInput[][] parts) =>
         new(parts[0], Array.FindAll(parts[1..^1], static calls => calls.Length > 0), parts[^1]);
 
@@ -35,11 +35,14 @@ internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Cli
         TInput[] Some(int least) => calls.Sample(random.Between(least, callsMax), new Rnd(random.Next()), 2 + (int)(progress * SizeMax));
     }
 
-    /// <summary>Converts each call, given the number of its part.</summary>
+    /// <summary>Converts each call. The function also gets the index in <c>Parts</c> of the call's part.</summary>
     public ConcurrentProgram<T> Select<T>(Func<TInput, int, T> convert) =>
         ConcurrentProgram<T>.Of([.. Parts.Select((calls, part) => Array.ConvertAll(calls, call => convert(call, part)))]);
 
-    /// <summary>Simpler programs, the most promising first: without a client, without calls, with less concurrency or simpler values.</summary>
+    /// <summary>
+    /// Simpler programs, the most promising first: with a range of calls removed, long ranges first; with a client's call moved to Before
+    /// or After; and with one call simplified.
+    /// </summary>
     public IEnumerable<ConcurrentProgram<TInput>> Shrink(Func<TInput, IEnumerable<TInput>> simpler)
     {
         var parts = Parts;

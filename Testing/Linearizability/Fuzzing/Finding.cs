@@ -19,7 +19,7 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
 
     public Finding With(Interleaving steps) => this with { Interleaving = steps, Result = Result?.With(steps) };
 
-    /// <summary>The message of a failed test. Writes the timeline into the folder, if there is one.</summary>
+    /// <summary>The message of a failed test. If a folder is given, it also writes the HTML timeline there.</summary>
     public string Report(string program, ulong seed, string? folder)
     {
         var report = new StringBuilder(Text ?? Result!.Explanation).Append('\n').Append(program).Append('\n');

@@ -15,8 +15,8 @@ internal sealed class Judge<TState, TInput, TOutput>(
     private readonly PartitionChecker<TState, TInput, TOutput> _checker = new(model);
 
     /// <summary>
-    /// Checks whether calls may block. In its model, a call that is still waiting is valid exactly in the states in which it may block, and
-    /// has no effect.
+    /// Checks whether calls may block. It uses a variant of the test's model, in which a call that is still waiting is valid exactly in the
+    /// states in which it may block, and has no effect.
     /// </summary>
     private readonly PartitionChecker<TState, (TInput Input, bool IsWaiting), TOutput> _waits = new(
         new(model.Initial)
@@ -33,8 +33,8 @@ internal sealed class Judge<TState, TInput, TOutput>(
     );
 
     /// <summary>
-    /// Returns the check's result if the history fails or is undecided, and null if it passes. A history without any known outcome passes
-    /// here; only the whole test must have one.
+    /// Returns the check's result if the history fails or is undecided, and null if it passes. A history in which no call has a known
+    /// outcome passes here; a test fails only if that is so in all its runs.
     /// </summary>
     public CheckResult? FindWrong(Operation<TInput, TOutput>[] history) =>
         Array.Exists(history, static one => one.IsKnown)

@@ -6,7 +6,7 @@ using Wetware.Linearizability.Values;
 namespace Wetware.Linearizability.Fuzzing;
 
 /// <summary>
-/// Generates random test programs. It runs their first calls on the model, to learn which would block and which make the object larger.
+/// Generates random test programs. It applies calls to the model, to learn which would block and which make the object larger or smaller.
 /// </summary>
 internal sealed class ProgramSource<TState, TInput, TOutput>(
     Model<TState, TInput, TOutput> model,
@@ -29,7 +29,10 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
     public ConcurrentProgram<TInput> Draw(Prng random, double progress) =>
         Unblocked(ConcurrentProgram<TInput>.Draw(calls, random, clientsMax, callsMax, progress));
 
-    /// <summary>Programs of many shapes: small and large, on a fresh and on a full object, and with few distinct calls, which collide more.</summary>
+    /// <summary>
+    /// Draws a program whose shape depends on its sequence number and on chance: small or large, on a fresh or a filled object, and
+    /// sometimes with only a few distinct calls, which conflict more often.
+    /// </summary>
     public ConcurrentProgram<TInput> DrawVaried(Prng random, int number, int fillCallsMax)
     {
         var isSmall = number < SmallPrograms;

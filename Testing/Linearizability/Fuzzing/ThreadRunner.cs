@@ -5,7 +5,7 @@ namespace Wetware.Linearizability.Fuzzing;
 
 /// <summary>
 /// Runs each client on a thread. Waking a thread takes far longer than a call of a data structure, so the threads are woken once for many
-/// runs, and spin before each until all have arrived. A short random delay then varies their alignment.
+/// runs, and spin before each run until all have arrived. A short random delay then varies how their calls overlap.
 /// </summary>
 internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
     Func<TSystem> create,
@@ -17,13 +17,13 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
 {
     /// <summary>
     /// The maximum number of runs in a batch, for which the threads are woken once. A batch also ends after <see cref="s_batchTime"/>, so
-    /// that the caller can check it.
+    /// that the caller can check the histories of its runs.
     /// </summary>
     private const int BatchRunsMax = 200;
 
     /// <summary>
-    /// The number of spins before a thread yields, which takes about as long as a run. With more threads than cores, spinning longer only
-    /// delays them.
+    /// The number of spins before a waiting thread yields. So many spins take about as long as a run. With more threads than cores,
+    /// spinning longer only delays the threads that it waits for.
     /// </summary>
     private const int SpinsMax = 300;
 
@@ -34,7 +34,7 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
     /// </summary>
     private static readonly TimeSpan s_partnerTime = TimeSpan.FromMicroseconds(200);
 
-    /// <summary>How often a run that has not ended is examined.</summary>
+    /// <summary>How often a batch that has not ended is checked for blocked calls, a timeout or cancellation.</summary>
     private static readonly TimeSpan s_pollTime = TimeSpan.FromMilliseconds(10);
 
     private readonly List<(Thread Thread, BlockingCollection<Action> Jobs)> _threads = [];

@@ -2,7 +2,10 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Hooks that cancel tokens in virtual time, and that control the disposals which wait for a callback on another thread.</summary>
+/// <summary>
+/// Hooks (replacements for methods of the base library) that cancel tokens in virtual time. Disposing of a registration waits for its
+/// callback if that runs on another thread, so they also move that wait into the scheduler.
+/// </summary>
 internal static class CancellationHooks
 {
     [Replaces(typeof(CancellationTokenSource))]

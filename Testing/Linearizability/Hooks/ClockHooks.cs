@@ -3,7 +3,9 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>The clocks of the <see cref="VirtualHost"/>.</summary>
+/// <summary>
+/// Replaces the base library's clocks in rewritten code by the virtual clock of the current run, which its <see cref="VirtualHost"/> holds.
+/// </summary>
 internal static class ClockHooks
 {
     private static readonly VirtualTime s_time = new(TimerRole.Delay);
@@ -110,7 +112,9 @@ internal static class ClockHooks
 
     private sealed class VirtualStopwatch : Stopwatch
     {
-        /// <summary>The elapsed ticks. While the stopwatch runs, add the current timestamp to get them.</summary>
+        /// <summary>
+        /// While the stopwatch is stopped, the elapsed ticks. While it runs, the elapsed ticks minus the current timestamp.
+        /// </summary>
         public long Ticks { get; set; }
     }
 

@@ -4,7 +4,10 @@ using System.Timers;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Takes the place of <see cref="System.Timers.Timer"/>, which sets a real timer in code that is not rewritten.</summary>
+/// <summary>
+/// Takes the place of <see cref="System.Timers.Timer"/> in rewritten code, and ticks in virtual time. The original's code is not rewritten,
+/// so it would set a real timer.
+/// </summary>
 [SuppressMessage("Performance", "CA1852", Justification = "Rewritten code derives from it.")]
 internal class ComponentTimer : Component, ISupportInitialize
 {

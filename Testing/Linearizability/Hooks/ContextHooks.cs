@@ -4,7 +4,7 @@ namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
 /// Hooks that keep posted callbacks under the scheduler's control. The default <see cref="SynchronizationContext"/> posts to the global
-/// queue of the thread pool, which bypasses <see cref="PoolCapture"/>.
+/// queue of the thread pool, but <see cref="PoolCapture"/> can only intercept work in a thread's local queue.
 /// </summary>
 internal static class ContextHooks
 {

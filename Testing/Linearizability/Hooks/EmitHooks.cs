@@ -6,8 +6,9 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Hooks that add a suffix to the name of a dynamic type if an earlier run has defined that name. A dynamic module keeps its types between
-/// runs, but the static fields that cache them are reset. So a proxy library defines the same type again, which would otherwise throw.
+/// Hooks that add a suffix to the name of a dynamic type if an earlier run of the test has defined that name. A dynamic module keeps its
+/// types between runs, but the static fields that cache them are reset. So a proxy library defines the same type again, which would
+/// otherwise throw.
 /// </summary>
 internal static class EmitHooks
 {

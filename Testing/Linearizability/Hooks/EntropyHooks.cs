@@ -7,7 +7,7 @@ namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
 /// Hooks that make random numbers and hash codes deterministic. Hash codes otherwise differ between processes, and they choose buckets and
-/// lock stripes, so a seed would not replay. Invariant: all ways to hash a value give the same result.
+/// lock stripes, so the same seed would not reproduce a failure. Invariant: all ways to hash a value give the same result.
 /// </summary>
 internal static class EntropyHooks
 {

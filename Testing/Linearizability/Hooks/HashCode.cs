@@ -46,7 +46,8 @@ internal struct HashCode
 
     public readonly int ToHashCode()
     {
-        // The seed ~s gives the bitwise inverse of the hashes that the seed s gives.
+        // The seed ~s gives the bitwise inverse of the hashes that the seed s gives. So a test that compares these two seeds changes every
+        // bit of every hash, and finds code that depends on any of them.
         var seed = VirtualHost.Current?.HashSeed ?? 0;
         return (int)Mix(Mix(_state, seed ^ (seed >> 31)), 0) ^ (seed >> 31);
     }

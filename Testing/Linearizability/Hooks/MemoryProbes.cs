@@ -5,7 +5,10 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Probes that tell the race detector which elements of an array or a span the next call uses.</summary>
+/// <summary>
+/// Probes (calls that are inserted into rewritten code) that tell the race detector which elements of an array or a span the next call
+/// uses.
+/// </summary>
 internal static class MemoryProbes
 {
     public static ReadOnlySpan<T> WidenSpan<T>(Span<T> span) => span;

@@ -5,8 +5,8 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Hooks for mutually exclusive locks. A thread waits in the scheduler until no other thread holds the lock. It then takes the real
-/// lock, so the real rules and errors still apply.
+/// Hooks for mutually exclusive locks. A controlled thread (one that the test's scheduler runs) waits in the scheduler until no other
+/// thread holds the lock. It then takes the real lock, so the real rules and errors still apply.
 /// </summary>
 internal static class MonitorHooks
 {

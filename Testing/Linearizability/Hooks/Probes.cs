@@ -4,7 +4,9 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>The calls that are inserted between the instructions of rewritten code.</summary>
+/// <summary>
+/// The calls that are inserted between the instructions of rewritten code. A <c>site</c> is the id of the place of the call.
+/// </summary>
 internal static class Probes
 {
     public static void Point(int site)
@@ -43,7 +45,7 @@ internal static class Probes
 
     public static void EndAtomic() => ControlledThread.Current?.AtomicDepth -= 1;
 
-    /// <summary>Notes the receiver or an argument of the next call, which runs code that may not be rewritten.</summary>
+    /// <summary>Notes the receiver or an argument of the next call, which might run code that is not rewritten.</summary>
     public static void Operand(object? operand, string member)
     {
         if (operand is not null && ControlledThread.Current is { } thread)

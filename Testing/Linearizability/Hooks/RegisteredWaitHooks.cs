@@ -3,8 +3,8 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Hooks for registered waits. The thread pool would wait on a real thread, so a controlled thread waits instead. The real
-/// registration is only a placeholder.
+/// Hooks for registered waits. The thread pool would wait on a real thread, so a thread that the test's scheduler controls waits instead.
+/// The real registration is only a placeholder.
 /// </summary>
 internal static class RegisteredWaitHooks
 {

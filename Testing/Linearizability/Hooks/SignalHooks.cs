@@ -10,8 +10,8 @@ internal static class SignalHooks
     private static readonly object s_anySpinLock = default(SpinLock);
 
     /// <summary>
-    /// Waits in the scheduler. As with the real semaphore, the thread queues behind existing async waiters. If there are none, a
-    /// release prefers the thread to async waiters that arrive later.
+    /// Waits in the test's scheduler, so that other threads run. As with the real semaphore, the thread queues behind existing async
+    /// waiters. If there are none, a release prefers the thread to async waiters that arrive later.
     /// </summary>
     [Replaces]
     public static bool Wait(SemaphoreSlim semaphore, WaitLimit limit)

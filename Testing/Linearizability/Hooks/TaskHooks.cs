@@ -4,7 +4,8 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Hooks for the ways to wait for a task. Awaits need no hook, because <see cref="PoolCapture"/> catches their continuations.
+/// Hooks for the ways to wait for a task. Awaits need no hook, because <see cref="PoolCapture"/> hands their continuations to the test's
+/// scheduler.
 /// </summary>
 internal static class TaskHooks
 {
@@ -134,8 +135,8 @@ internal static class TaskHooks
         where TTask : Task => Polled(task, static one => one.IsCompleted);
 
     /// <summary>
-    /// Waits in the scheduler, and returns false after a timeout. It avoids the real wait, which even with a zero timeout would
-    /// hand the thread's local work queue to the thread pool.
+    /// Waits in the scheduler, and returns false after a timeout. It avoids the real wait, which even with a zero timeout would hand the
+    /// thread's local work queue to the real thread pool, outside the scheduler's control.
     /// </summary>
     private static bool Ends(object resource, WaitLimit limit, Func<bool> hasEnded)
     {

@@ -3,7 +3,9 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Hooks;
 
-/// <summary>Hooks for threads, their ids, spinning and the thread pool.</summary>
+/// <summary>
+/// Hooks for threads, their ids, spinning and the thread pool. A controlled thread is one that runs only when the test's scheduler lets it.
+/// </summary>
 internal static class ThreadHooks
 {
     /// <summary>
@@ -148,7 +150,7 @@ internal static class ThreadHooks
         return true;
     }
 
-    /// <summary>Does nothing on a controlled thread: the caller's loop already lets other threads run.</summary>
+    /// <summary>Does nothing on a controlled thread: the rewritten loop around the call already lets other threads run.</summary>
     [Replaces(typeof(Thread))]
     public static void SpinWait(int iterations) => Thread.SpinWait(ControlledThread.Current is null ? iterations : 0);
 

@@ -5,8 +5,8 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Hooks for timers. The real <see cref="Timer"/> is never armed: it stands for a timer of the scheduler, and tracks whether that
-/// is disposed.
+/// Hooks for timers. The real <see cref="Timer"/> is never armed: it is only the user's handle for a virtual timer of the scheduler, and
+/// records whether the user has disposed of it.
 /// </summary>
 internal static class TimerHooks
 {

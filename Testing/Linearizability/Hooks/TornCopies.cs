@@ -3,8 +3,8 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Copies memory in two halves, with a possible switch between them. So a concurrent write to the source need not be reported as a data
-/// race. A reader that trusts the copy gets a torn value and fails, while a reader that validates it with a version number, as in a
+/// Copies memory in two halves, with a possible thread switch between them. So a concurrent write to the source need not be reported as a
+/// data race. A reader that trusts the copy gets a torn value and fails, while a reader that validates it with a version number, as in a
 /// seqlock, passes. Invalid and overlapping copies are not split.
 /// </summary>
 internal static class TornCopies

@@ -5,8 +5,8 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Hooks;
 
 /// <summary>
-/// Stores a struct that is wider than a word in parts, with a possible switch between them. So a reader can see a torn value, and a reader
-/// that checks a version afterwards, as with a seqlock, raises no alarm.
+/// Stores a struct that is wider than a word in parts, with a possible thread switch between them. So a reader that trusts the value can
+/// see it torn and fail, while a reader that checks a version afterwards, as with a seqlock, passes.
 /// </summary>
 internal static class TornWrites
 {
@@ -25,9 +25,9 @@ internal static class TornWrites
 
         var parts = Math.Min(words, PartsMax);
 
-        // Sometimes store the parts in reverse. A simulated load is atomic, but a real one can see the old first word and the new second
-        // word. Only a reversed store exposes that combination. Stores in packages are never reversed: a package may rely on the first word
-        // being stored first, as protobuf-net does with the array and the length of a list.
+        // Sometimes store the parts in reverse. Rewritten code loads a struct in one step, but a real load can overlap a store, and see the
+        // old first word and the new second word. Only a reversed store exposes that combination. Stores in packages are never reversed: a
+        // package may rely on the first word being stored first, as protobuf-net does with the array and the length of a list.
         var isReversed = thread.Scheduler.Host.NextSeed() % 2 == 1 && thread.Scheduler.Observer?.IsUsers(new(site)) != false;
         for (var stored = 0; stored < parts; stored++)
         {

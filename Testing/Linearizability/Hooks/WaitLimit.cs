@@ -23,8 +23,8 @@ internal readonly record struct WaitLimit(TimeSpan Time, CancellationToken Token
     }
 
     /// <summary>
-    /// Waits in the scheduler, so that the caller's real wait afterwards returns at once. On a thread that is not controlled, it leaves all
-    /// the waiting to the real wait.
+    /// Waits in the test's scheduler until the condition holds, the token is cancelled or the timeout passes. So the caller's real wait
+    /// afterwards returns at once. On a thread that the scheduler does not control, it leaves all the waiting to the real wait.
     /// </summary>
     /// <returns>The timeout in milliseconds to pass to the real wait.</returns>
     public int Await(object? resource, Func<bool> isReady)

@@ -4,12 +4,12 @@ using Wetware.Linearizability.Engine;
 namespace Wetware.Linearizability.Monitors;
 
 /// <summary>
-/// Decides in O(n log n) whether a history of a FIFO queue with distinct values is linearizable. For complete histories, it uses the
-/// criterion of Henzinger, Sezgin and Vafeiadis (Aspect-Oriented Linearizability Proofs, CONCUR 2013): each dequeued value was enqueued, no
-/// value is dequeued twice, no two values are dequeued against the certain order of their enqueues, and no dequeue returns empty while the
-/// queue certainly contained a value at every moment. An open call is one whose outcome is unknown. Open enqueues of values that were never
-/// dequeued are ignored. The values that no known dequeue has returned are matched with the open dequeues: the value whose enqueue returned
-/// first goes to the earliest dequeue. No other matching is better, because swapping two pairs never helps.
+/// Decides in O(n log n) whether a history of a FIFO queue with distinct values is linearizable. For histories in which every outcome is
+/// known, it uses the criterion of Henzinger, Sezgin and Vafeiadis (Aspect-Oriented Linearizability Proofs, CONCUR 2013): each dequeued
+/// value was enqueued, no value is dequeued twice, no two values are dequeued against the certain order of their enqueues, and no dequeue
+/// returns empty while the queue certainly contained a value at every moment. An open call is one whose outcome is unknown. Open enqueues
+/// of values that were never dequeued are ignored. The values that no known dequeue has returned are matched with the open dequeues: the
+/// value whose enqueue returned first goes to the earliest dequeue. No other matching is better, because swapping two pairs never helps.
 /// </summary>
 /// <param name="isOrdered">False for a queue that delivers in any order. All conditions except the one on order still apply to it.</param>
 internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, object?>
@@ -17,7 +17,7 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
 {
     private readonly Dictionary<object, int> _ids = new(new Structure());
 
-    // Whole numbers have a table of their own, which boxes nothing.
+    // Values that are an int or a long have a table of their own, so that they are not boxed.
     private readonly Dictionary<long, int> _numberIds = [];
     private readonly List<Span> _spans = [];
     private readonly List<(long Invoked, long Returned, int At)> _empties = [];
@@ -210,7 +210,7 @@ internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, o
         return Array.ConvertAll(StableSort.Positions([.. _spans.Select(static span => span.InEnd)]), at => _spans[at]);
     }
 
-    // Of the values that were certainly enqueued before y, none may be dequeued certainly after y.
+    // Checks the FIFO order: if the enqueue of x returned before that of y began, the dequeue of y must not return before that of x begins.
     private static bool InOrder(Span[] byInEnd, int[] byIn)
     {
         var (next, latestOut) = (0, long.MinValue);

@@ -4,9 +4,9 @@ using Wetware.Linearizability.Engine;
 namespace Wetware.Linearizability.Monitors;
 
 /// <summary>
-/// Decides in O(n log n) whether a register's history is linearizable, if no value is written twice. A write and its reads are adjacent in
-/// each valid order. They cover at least the zone from their first return to their last invocation, so sorting the zones gives a valid
-/// order if there is one (Gibbons and Korach, Testing Shared Memories, 1997).
+/// Decides in O(n log n) whether a register's history is linearizable, if no value is written twice. A write and the reads that return its
+/// value are adjacent in each valid order. They cover at least the zone from their first return to their last invocation, so sorting the
+/// zones gives a valid order if there is one (Gibbons and Korach, Testing Shared Memories, 1997).
 /// </summary>
 /// <param name="initial">The first value.</param>
 /// <param name="view">Converts the model's call to a call of a register.</param>

@@ -28,7 +28,10 @@ internal sealed class SetMonitor<T>(ImmutableHashSet<T> initial, bool readsAll) 
         return readsAll && initial.IsEmpty ? CheckGrowth(history, order, budget) : null;
     }
 
-    /// <summary>Prunes each add with an unknown outcome whose element appears in no known call, because no order needs it.</summary>
+    /// <summary>
+    /// Excludes from the search each add with an unknown outcome whose element appears in no call with a known outcome, because no order
+    /// needs it.
+    /// </summary>
     public void Prune(Operation<SetCall<T>, object?>[] history, int[] calls, Budget budget)
     {
         var found = new HashSet<T>(initial.KeyComparer);

@@ -9,8 +9,8 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
     public SiteId Site { get; init; }
 
     /// <summary>
-    /// The call or other activity of the thread in which the access happens. With <see cref="Step"/>, it identifies the access when the
-    /// schedule is repeated. See <see cref="Switch"/>.
+    /// The id of the thread's activity, such as one call of the test, in which the access happens. With <see cref="Step"/>, it identifies
+    /// the access when the schedule is repeated. See <see cref="Switch"/>.
     /// </summary>
     public int Activity { get; init; }
 
@@ -23,8 +23,8 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
     public Extent? Extent { get; init; }
 
     /// <summary>
-    /// The kind of gap that a test can accept if a conflict here is harmless. None for an object of the base library, which is known not to
-    /// be thread-safe.
+    /// The kind of gap (unchecked behaviour) that a test can accept in its options if a conflict here is harmless. None for an object of
+    /// the base library, which is known not to be thread-safe.
     /// </summary>
     public GapKinds Gap { get; init; }
 

@@ -7,7 +7,7 @@ namespace Wetware.Linearizability.Races;
 /// <param name="Array">
 /// The array; null for a span, whose owner cannot be known. A span's memory is pinned while its thread is stopped before the call.
 /// </param>
-/// <param name="Start">The offset in the array, or the address of the span.</param>
+/// <param name="Start">The offset in the array in bytes, or the address of the span.</param>
 /// <param name="Bytes">The length of the range; always positive.</param>
 internal sealed record Extent(Array? Array, long Start, long Bytes)
 {

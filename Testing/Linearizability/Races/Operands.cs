@@ -53,7 +53,10 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             && !field.Module.ResolveField(field.MetadataToken)!.FieldType.IsGenericParameter
         );
 
-    /// <summary>The fields whose values a serializer reads without running code that could take a lock.</summary>
+    /// <summary>
+    /// The backing fields of the public auto-properties that a serializer reads. Other properties are left out, because their getters could
+    /// take a lock.
+    /// </summary>
     private static FieldInfo[] PropertiesOf(Type type) =>
         [
             .. from field in Shape.FieldsOf(type)
@@ -164,7 +167,8 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             return new(name.EndsWith("ReadLock", StringComparison.Ordinal) ? Use.Acquire : Use.Synchronize, [], "");
         }
 
-        // Find the library base class. A user's object has state that no probe sees only if it derives from one, such as a dictionary.
+        // Find the nearest base class that is not rewritten, such as a dictionary. Only the state of such a class needs watching here,
+        // because rewritten code reports its own accesses.
         var library = type;
         for (; IsOwn(library.Assembly); library = library.BaseType!)
         {
@@ -207,8 +211,8 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
     }
 
     /// <summary>
-    /// Whether a class overrides a member. An override of <c>InsertItem</c> counts for all changes of a collection: it may take a
-    /// lock, so only its calls of the base class are checked.
+    /// Whether a class overrides a member. An override of <c>InsertItem</c> counts as an override of Add, Remove and the other changes of a
+    /// collection. The override might take a lock, so only its calls of the base class are checked.
     /// </summary>
     private static bool Overrides(Type level, string member) =>
         Array.Exists(level.GetMethods(Declared), method =>
@@ -221,7 +225,8 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
     /// <summary>
     /// The effect of a call on a type that is neither rewritten nor of the base library. A generated proxy, such as a mock, passes
-    /// its calls on to rewritten code. For other types, a conflict is reported as a gap.
+    /// its calls on to rewritten code. For other types, a conflict is reported as a gap (unchecked behaviour), which the test's options can
+    /// accept.
     /// </summary>
     private static Effect DescribeForeign(Type type, string member) =>
         type.Assembly.IsDynamic ? new(Use.Unwatched, [], "")
@@ -235,7 +240,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
                 ? MemberNames.Serialized
                 : MemberNames.Enumerated;
 
-        // Threads may share a query, because each gets an enumerator of its own. They may not share that enumerator.
+        // Threads can safely share a query, because each gets an enumerator of its own. They must not share that enumerator.
         if (member is "MoveNext" or "Reset")
         {
             return new(isCopy ? Use.None : Use.Write, SourcesOf(view), read);

@@ -8,7 +8,8 @@ using Wetware.Linearizability.Values;
 namespace Wetware.Linearizability.Races;
 
 /// <summary>
-/// Finds the other objects that a call on an object of the base library also uses, such as a writer's stream or a node's children.
+/// Finds the other objects that a call on an object of the base library also uses, such as a writer's stream or the children of an XML or
+/// JSON node.
 /// </summary>
 internal static class Parts
 {

@@ -5,11 +5,11 @@ using Wetware.Linearizability.Scheduling;
 namespace Wetware.Linearizability.Races;
 
 /// <summary>
-/// Finds data races on the objects of code that is not rewritten, whose calls are single steps. It tracks happens-before with vector clocks
-/// (Flanagan and Freund, FastTrack, PLDI 2009), so two accesses need not be near each other in a run. But it cannot see each way in which
-/// the core library orders threads. So an unordered pair of accesses is only a <see cref="Suspect"/>, and the next run stops the first
-/// thread just before its access. A race is reported when two threads are about to make conflicting accesses at once, which correct code
-/// never does.
+/// Finds data races on the objects of code that is not rewritten, such as a <c>List</c>. A call of such code runs as one step, so no thread
+/// switch can expose a race inside it. The detector tracks happens-before with vector clocks (Flanagan and Freund, FastTrack, PLDI 2009),
+/// so two accesses need not be near each other in a run. But it cannot see each way in which the core library orders threads. So an
+/// unordered pair of accesses is only a <see cref="Suspect"/>, and the next run stops the first thread just before its access. A race is
+/// reported when two threads are about to make conflicting accesses at once, which correct code never does.
 /// </summary>
 /// <param name="isRewritten">Whether an assembly is rewritten, so that its own accesses are already instrumented.</param>
 /// <param name="accepted">The kinds of conflicts that are only listed, and do not fail the test.</param>
@@ -22,8 +22,8 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     private const int Slots = 64;
 
     /// <summary>
-    /// The number of times that the same pair of code locations is reported as a suspect. After that, it is reported only once in
-    /// <see cref="SuspicionPeriod"/> runs.
+    /// The number of runs in which the same pair of code locations is reported as a suspect. After that, it is reported only in one of
+    /// every <see cref="SuspicionPeriod"/> runs that find it.
     /// </summary>
     private const int SuspicionsMin = 4;
     private const int SuspicionPeriod = 32;
@@ -47,7 +47,9 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     private int _time;
     private int _threads;
 
-    /// <summary>The first access of a pair that this run has found to conflict without an order between them; null for none.</summary>
+    /// <summary>
+    /// The earlier of two conflicting accesses in this run, neither of which is known to happen before the other; null for none.
+    /// </summary>
     public Access? Suspect { get; private set; }
 
     /// <summary>
@@ -85,7 +87,9 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// <summary>Notes an operand of the thread's next call.</summary>
     /// <param name="thread">The running thread.</param>
     /// <param name="operand">The receiver or an argument.</param>
-    /// <param name="member">What is done with it. See <see cref="MemberNames"/>.</param>
+    /// <param name="member">
+    /// The name of the member that is called, or a pseudo-member that says how an argument is used. See <see cref="MemberNames"/>.
+    /// </param>
     public void Prepare(ControlledThread thread, object operand, string member) => _operands.Collect(thread, operand, member, _pending);
 
     /// <summary>Notes elements that the thread's next call uses.</summary>
@@ -103,7 +107,9 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// <summary>Checks for races just before the thread makes the call whose operands <c>Prepare</c> has noted.</summary>
     /// <param name="thread">The running thread.</param>
     /// <param name="site">The call.</param>
-    /// <param name="isPoint">Whether threads can switch here even if no operand is watched.</param>
+    /// <param name="isPoint">
+    /// Whether threads can switch here even if the call neither reads nor writes an object that is checked for races.
+    /// </param>
     public void Call(ControlledThread thread, SiteId site, bool isPoint)
     {
         // The running thread's accesses are at the end of the list.

@@ -10,10 +10,13 @@ internal enum Use
 
     Write,
 
-    /// <summary>The object is thread-safe, and orders this call after earlier ones.</summary>
+    /// <summary>The object is thread-safe, and earlier calls on it happen before this one.</summary>
     Synchronize,
 
-    /// <summary>As <see cref="Synchronize"/>, but later calls are not ordered after this one: readers share a lock.</summary>
+    /// <summary>
+    /// As <see cref="Synchronize"/>, but later calls are not ordered after this one. It is used for read locks, which several threads can
+    /// hold at once.
+    /// </summary>
     Acquire,
 
     /// <summary>The effect of the call on the object cannot be determined.</summary>

@@ -1,7 +1,7 @@
 namespace Wetware.Linearizability.Reports;
 
-/// <summary>An operation in a report.</summary>
-/// <param name="Name">Where to find it: its line or its position.</param>
+/// <summary>An operation in a report, which the timeline draws as a bar.</summary>
+/// <param name="Name">Where to find it: its line in the history file, or else its position in the history.</param>
 /// <param name="Client">The caller.</param>
 /// <param name="Text">Its input and output.</param>
 /// <param name="Invoked">When it began.</param>

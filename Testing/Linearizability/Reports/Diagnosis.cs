@@ -139,13 +139,16 @@ internal sealed class Diagnosis<TState, TInput, TOutput>(
             }
             catch (Exception failure) when (failure is not OutOfMemoryException)
             {
-                // The model may throw for a call that the system refused. Then that call explains nothing.
+                // The model might throw for a call that the system under test refused. Then that call explains nothing.
                 return false;
             }
         }
     }
 
-    /// <summary>Each stage of a report leaves a quarter of the remaining time to those after it.</summary>
+    /// <summary>
+    /// The budget for one stage of a report. It ends after <c>MinimizeTimeout</c>, or earlier, so that a quarter of the time until the
+    /// overall deadline is left for later stages.
+    /// </summary>
     private Budget Start() =>
         Budget
             .Start(options.MinimizeTimeout, options.MemoryBytesMax, cancellationToken)

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Wetware.Linearizability.Reports;
 
-/// <summary>What the threads of a controlled run did, in order.</summary>
+/// <summary>What the threads did, in order, in one run under the test's scheduler.</summary>
 /// <param name="Rows">The steps.</param>
 /// <param name="IsComplete">False if the run had more steps than were recorded.</param>
 internal sealed record Interleaving(List<Interleaving.Row> Rows, bool IsComplete)

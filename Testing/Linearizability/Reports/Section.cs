@@ -1,6 +1,8 @@
 namespace Wetware.Linearizability.Reports;
 
-/// <summary>Some operations of one partition, and a valid order of them or of a prefix of them.</summary>
+/// <summary>
+/// A section of a report: some operations on one independent part of the object, and a valid order of them or of a prefix of them.
+/// </summary>
 /// <param name="Title">What it shows.</param>
 /// <param name="Initial">The model's first state.</param>
 /// <param name="Bars">The operations.</param>

@@ -5,7 +5,8 @@ namespace Wetware.Linearizability.Reports;
 
 /// <summary>
 /// Draws a report as an HTML page: a row for each client, a bar for each operation, a line through the points at which they take effect,
-/// and a table of that order with the model's states. Only the order of times is kept, and each bar is wide enough for its text.
+/// and a table of that order with the model's states. The time axis is not to scale: it keeps only the order of the events, and each bar is
+/// wide enough for its text.
 /// </summary>
 internal static class Timeline
 {
@@ -125,7 +126,10 @@ internal static class Timeline
         page.WriteLine($"<polyline points=\"{string.Join(' ', points)}\"/></svg></div>");
     }
 
-    /// <summary>The edges of the bars. At equal times, invocations come first, so that the operations overlap.</summary>
+    /// <summary>
+    /// The left and right edges of the bars, and the total width, in pixels. At equal times, invocations come first, so that the operations
+    /// overlap.
+    /// </summary>
     private static (int[] Left, int[] Right, int Width) Lay(Bar[] bars)
     {
         var (left, right, x) = (new int[bars.Length], new int[bars.Length], MarginPixels);

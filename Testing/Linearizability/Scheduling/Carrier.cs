@@ -1,6 +1,6 @@
 namespace Wetware.Linearizability.Scheduling;
 
-/// <summary>A real thread that runs controlled threads, one after another.</summary>
+/// <summary>A real thread that runs controlled threads (the threads and work items of a test's run), one after another.</summary>
 internal sealed class Carrier
 {
     private readonly object _gate = new();
@@ -17,7 +17,7 @@ internal sealed class Carrier
 
     public PoolCapture? Pool { get; private set; }
 
-    /// <summary>Starts the thread. It ends when it is woken without an assignment.</summary>
+    /// <summary>Starts the thread. It ends when it is woken while <c>Assigned</c> is null.</summary>
     public Carrier Start(Action<ControlledThread> run)
     {
         new Thread(Serve) { IsBackground = true, Name = $"controlled thread {Number}" }.UnsafeStart();

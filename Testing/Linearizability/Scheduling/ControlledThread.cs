@@ -21,10 +21,10 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 
     public Action Body => body;
 
-    /// <summary>Whether it is a work item of the thread pool, which runs on any free real thread (a carrier).</summary>
+    /// <summary>Whether this is a work item of the thread pool, which runs on any free real thread (a carrier).</summary>
     public bool IsPooled { get; init; }
 
-    /// <summary>The simulated process that it belongs to, if the run has processes.</summary>
+    /// <summary>The simulated process that the thread belongs to; null unless the cluster simulator has started it.</summary>
     public object? Owner { get; init; }
 
     public Carrier? Carrier { get; set; }
@@ -33,7 +33,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
 
     public bool HasEnded { get; set; }
 
-    /// <summary>The thread whose execution context it runs in.</summary>
+    /// <summary>
+    /// The thread whose execution context has flowed to this one, such as the thread whose await this work item continues.
+    /// </summary>
     public ControlledThread? Origin { get; set; }
 
     /// <summary>
@@ -57,7 +59,10 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>The mode, such as read or write, in which the thread is waiting for a lock that has several modes.</summary>
     public object? Request { get; set; }
 
-    /// <summary>How often the scheduler chose another thread although this one could run.</summary>
+    /// <summary>
+    /// How often the scheduler chose another thread although this one could run, since this one was last chosen. A choice after a yield
+    /// counts several times.
+    /// </summary>
     public int PassedOver { get; set; }
 
     /// <summary>Above zero while it must not be preempted, as in a static constructor, for which the runtime holds a lock.</summary>

@@ -24,8 +24,8 @@ internal sealed class DiscardedTasks
         );
 
     /// <summary>
-    /// The first exception of a type that indicates a bug. Other types may be intended: a fake can throw <see cref="IOException"/> to show
-    /// that its caller does not depend on it.
+    /// The first exception of a type that indicates a bug. Other types may be intended: a test's fake service can throw
+    /// <see cref="IOException"/> to show that the code under test works without that service.
     /// </summary>
     public Exception? FirstBug =>
         _tasks

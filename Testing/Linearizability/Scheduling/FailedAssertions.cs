@@ -5,7 +5,8 @@ namespace Wetware.Linearizability.Scheduling;
 
 /// <summary>
 /// The assertions that have failed in one run, even if their exceptions were caught. A failure counts as expected if it is thrown, or
-/// rethrown by an await, inside a method such as <c>Assert.Throws</c> or inside a <c>try</c> whose <c>catch</c> names its type.
+/// rethrown by an await, inside a method such as <c>Assert.Throws</c> or while a method is on the stack that has a <c>catch</c> for such an
+/// assertion exception.
 /// </summary>
 internal sealed class FailedAssertions
 {
@@ -57,7 +58,7 @@ internal sealed class FailedAssertions
         && !name.Contains("Skip", StringComparison.Ordinal)
         && !name.Contains("Inconclusive", StringComparison.Ordinal);
 
-    /// <summary>Whether it is how NUnit's <c>Assert.Pass</c> ends a test.</summary>
+    /// <summary>Whether the exception is the one with which NUnit's <c>Assert.Pass</c> ends a test.</summary>
     public static bool IsPass(Exception thrown) => thrown.GetType().FullName == "NUnit.Framework.SuccessException";
 
     /// <summary>Whether a namespace is that of a library of assertions.</summary>

@@ -1,6 +1,6 @@
 namespace Wetware.Linearizability.Scheduling;
 
-/// <summary>What a <see cref="Scheduler"/> asks and tells the test that it runs.</summary>
+/// <summary>What a <see cref="Scheduler"/> asks and tells the test that it runs. A site is a place in the rewritten code.</summary>
 internal interface IRunObserver
 {
     /// <summary>Whether the site is in the test's own function or in an assertion, and not in the code under test.</summary>
@@ -15,7 +15,7 @@ internal interface IRunObserver
     /// <summary>A timer was set at the site.</summary>
     /// <param name="site">The call that has set it.</param>
     /// <param name="role">What it is for.</param>
-    /// <param name="isInReach">Whether time may jump to it.</param>
+    /// <param name="isInReach">Whether virtual time is allowed to jump ahead to the timer while threads are ready to run.</param>
     void OnTimerSet(SiteId site, TimerRole role, bool isInReach);
 
     /// <summary>Time passes because no thread can run.</summary>

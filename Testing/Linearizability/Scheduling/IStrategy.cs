@@ -6,9 +6,12 @@ internal interface IStrategy
     /// <summary>Whether a thread that could continue is stopped before its next step.</summary>
     bool Preempts(ControlledThread thread);
 
-    /// <summary>Whether time jumps to a distant timer, although the previous thread or the candidates could run.</summary>
+    /// <summary>
+    /// Whether virtual time jumps ahead to a timer that is not nearly due, although the thread that ran last or the candidates are ready to
+    /// run.
+    /// </summary>
     bool Jumps(ControlledThread previous, List<ControlledThread> candidates) => false;
 
-    /// <summary>The position of the candidate that runs next. The first has waited longest.</summary>
+    /// <summary>The index in <c>candidates</c> of the thread that runs next. The first candidate has waited longest.</summary>
     int Choose(ControlledThread previous, List<ControlledThread> candidates);
 }

@@ -46,7 +46,9 @@ internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTa
         return new(pop.CreateDelegate<Func<object?>>(queue), run.CreateDelegate<Action<Task, Thread?>>());
     }
 
-    /// <summary>The latest item; null for none. Only the owning thread may call this.</summary>
+    /// <summary>
+    /// Removes the newest work item from the queue; null for none. Only the thread that installed the queue may call this.
+    /// </summary>
     public Action? Take() => pop() is { } item ? Runner(item) : null;
 
     /// <summary>Runs the task that the calling thread has just started, here and now.</summary>

@@ -4,10 +4,10 @@ using Wetware.Core;
 namespace Wetware.Linearizability.Scheduling;
 
 /// <summary>
-/// Draws the schedules of one program. Most stop a thread at one to three random steps, and hold it back while others can run, because most
-/// races need no more (Burckhardt and others, PCT, ASPLOS 2010). The rest are random walks. So that loops and libraries do not get most of
-/// the switches, a schedule may consider only the first visits of a site (a place in the code), only the user's own code, or only
-/// synchronization.
+/// Draws random schedules for one test program. Most schedules stop a thread at one to three random steps, and hold it back while others
+/// can run, because most races need no more (Burckhardt and others, PCT, ASPLOS 2010). The rest are random walks. So that loops and
+/// libraries do not get most of the switches, a schedule may consider only the first visits of a site (a place in the code), only the
+/// user's own code, or only synchronization.
 /// </summary>
 internal sealed class RandomStrategy(ulong seed) : IStrategy
 {
@@ -18,8 +18,8 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private const int FreshVisitsMax = 2;
 
     /// <summary>
-    /// The number of time jumps in a schedule that simulates a long stall. That is enough to reach a timer of one minute while another
-    /// timer ticks each second.
+    /// How often virtual time jumps ahead to the next timer in a schedule that simulates a long stall. That is enough to reach a timer of
+    /// one minute while another timer ticks each second.
     /// </summary>
     private const int StallJumps = 128;
 
@@ -27,7 +27,10 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private readonly List<ControlledThread> _held = [];
     private readonly List<int> _stops = [];
 
-    /// <summary>For each combination of the filters above, the number of this run's steps that pass it.</summary>
+    /// <summary>
+    /// For each combination of the filter flags (<c>OnlyOwn</c>, <c>OnlyFresh</c> and <c>OnlySynchronization</c>), the number of this run's
+    /// steps that pass it.
+    /// </summary>
     private readonly int[] _steps = new int[8];
     private Prng _random = new(seed);
 

@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 namespace Wetware.Linearizability.Scheduling;
 
 /// <summary>
-/// Runs threads one at a time, in the order that a strategy chooses, and in virtual time. It knows no model and no rewriting: code calls
-/// <see cref="Point"/> where it may be preempted, and <see cref="Block"/> instead of waiting. Invariant: either one controlled thread runs,
-/// or the caller of <see cref="Run"/>, so nothing here needs a lock.
+/// Runs threads one at a time, in the order that a strategy chooses, and in virtual time. It does not depend on models or on how code is
+/// rewritten: code calls <see cref="Point"/> where it may be preempted, and <see cref="Block"/> instead of waiting. Invariant: either one
+/// controlled thread runs, or the caller of <see cref="Run"/>, so nothing here needs a lock.
 /// </summary>
 internal sealed class Scheduler : IDisposable
 {
@@ -27,17 +27,24 @@ internal sealed class Scheduler : IDisposable
     private const int QuantumSteps = 2_000;
 
     /// <summary>
-    /// Steps without progress after which the threads are assumed to spin for a distant timer, so the clock may jump to it.
+    /// If no thread has begun an activity, such as a call of the test, for this many steps, the threads are assumed to spin until a distant
+    /// timer fires. The clock may then advance to that timer.
     /// </summary>
     private const int DistantTimerSteps = 500_000;
 
-    /// <summary>How often a thread may be passed over, whatever the strategy wants. Without fairness, each spin lock would be a livelock.</summary>
+    /// <summary>
+    /// How often a runnable thread may be passed over. After that, it runs next, whatever the strategy wants. Without fairness, each spin
+    /// lock would be a livelock.
+    /// </summary>
     private const int PassedOverMax = 64;
 
     /// <summary>How many abort exceptions a thread may catch and ignore. After that, it is left blocked for ever.</summary>
     private const int AbortsMax = 100;
 
-    /// <summary>The virtual time that may pass in a run while threads could run, so that short timeouts race with those threads.</summary>
+    /// <summary>
+    /// The total virtual time per run that may pass while threads are ready to run, so that short timeouts race with those threads. A timer
+    /// that is due within what remains of this time is "near"; any other is "distant".
+    /// </summary>
     private static readonly TimeSpan s_slackMax = TimeSpan.FromMilliseconds(100);
 
     private readonly List<Carrier> _carriers = [];
@@ -85,7 +92,10 @@ internal sealed class Scheduler : IDisposable
 
     public VirtualHost Host { get; private set; } = new(default, 0);
 
-    /// <summary>The threads that have not ended or still hold a lock. The one that ran last is last.</summary>
+    /// <summary>
+    /// The threads that have not ended or still hold a lock. A thread goes to the end of the list when it is added, and when it gives way
+    /// to another.
+    /// </summary>
     public List<ControlledThread> Threads { get; } = [];
 
     public ControlledThread Running { get; private set; }
@@ -113,10 +123,15 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Whether work of a controlled thread has continued on an uncontrolled thread, as happens after real I/O.</summary>
     public bool HasEscape => _hasEscape;
 
-    /// <summary>Whether the run has done its job. Work that is under way may end, but the clock stands still.</summary>
+    /// <summary>
+    /// Whether the test's own work in this run is done. Other threads may still run to their end, but the clock no longer advances to a
+    /// timer.
+    /// </summary>
     public bool IsFinished { get; set; }
 
-    /// <summary>Whether the run had several threads. Otherwise, it has only one schedule.</summary>
+    /// <summary>
+    /// Whether the run had several threads, or time could have jumped to a timer. Otherwise, only one schedule is possible.
+    /// </summary>
     public bool WasConcurrent => _ownThreads > 0 || _couldJump || _carriers is [_, { Assigned: not null }, ..];
 
     /// <summary>
@@ -176,7 +191,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Adds an item of the thread pool.</summary>
     public void Queue(Action body) => Fork(new(this, FirstOwnId + ++_ownThreads, $"task {_ownThreads}", body) { IsPooled = true });
 
-    /// <summary>Lets the threads run. If it reports a stall, it may be called again with a higher limit.</summary>
+    /// <summary>Lets the threads run. After the result <c>Halt.Stalled</c>, it may be called again with more patience.</summary>
     /// <param name="patience">
     /// The number of steps without a new activity, such as a call of the test, after which the run counts as stalled.
     /// </param>
@@ -424,7 +439,8 @@ internal sealed class Scheduler : IDisposable
         var next = Pick(thread, reason);
         if (next == thread)
         {
-            // A preemption that finds no other thread is not recorded in the schedule, so it must not start a new time slice.
+            // A preemption that finds no other thread is not recorded in the schedule, so a replay does not repeat it. It must not start a
+            // new time slice, or the replay would differ.
             if (reason != Reason.Preempted)
             {
                 BeginSlice();
@@ -443,7 +459,7 @@ internal sealed class Scheduler : IDisposable
         }
     }
 
-    /// <summary>The thread that runs next; null to return to the caller.</summary>
+    /// <summary>The thread that runs next; null to return control to the caller of <c>Run</c>.</summary>
     private ControlledThread? Pick(ControlledThread previous, Reason reason)
     {
         while (true)
@@ -509,17 +525,17 @@ internal sealed class Scheduler : IDisposable
     }
 
     /// <summary>
-    /// Whether a timer is close enough to fire while threads could run. With an observer, timers fire in order: the next timer is
-    /// not near until the work of the previous one has begun.
+    /// Whether a timer is close enough to fire while threads could run. If <c>Observer</c> is set, timers also fire in order: the next
+    /// timer is not near until each thread that the previous one has started or woken has begun to run.
     /// </summary>
     private bool IsNear(VirtualTimer timer) =>
         timer.Due - Host.Elapsed <= (HasExactTimers ? TimeSpan.Zero : _slack)
         && (Observer is null || !_candidates.Exists(static thread => thread.IsDue));
 
     /// <summary>
-    /// Whether time may jump to the next timer. It may not while work that another distant timer has started is still running. For example,
-    /// a reply that is delayed by one second must finish before a five-second timeout that was already set. Callbacks of the same periodic
-    /// timer may overlap.
+    /// Whether time may jump to the next timer. It must not while work that another distant timer has started is still running. For
+    /// example, a reply that is delayed by one second must finish before a five-second timeout that was already set. Callbacks of the same
+    /// periodic timer may overlap.
     /// </summary>
     private bool MayJump(ControlledThread previous, Reason reason)
     {

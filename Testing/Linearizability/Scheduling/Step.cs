@@ -31,10 +31,13 @@ internal enum StepKind
 /// <param name="Thread">Who did it.</param>
 /// <param name="Origin">The thread whose work it continues, as after an await.</param>
 /// <param name="Kind">What it did.</param>
-/// <param name="Site">Where.</param>
+/// <param name="Site">The place in the code.</param>
 internal record struct Step(ControlledThread Thread, ControlledThread? Origin, StepKind Kind, SiteId Site)
 {
-    /// <summary>The number that was read or written, or the position of the call.</summary>
+    /// <summary>
+    /// For an access, the number that was read or written. For Invoke and Return, the position of the call in the history. For Time, the
+    /// ticks by which the clock has advanced.
+    /// </summary>
     public long? Number { get; set; }
 
     /// <summary>The reference that was read or written, if <see cref="HasReference"/>; otherwise see <see cref="Kind"/>.</summary>

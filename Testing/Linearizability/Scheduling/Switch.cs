@@ -5,8 +5,8 @@ namespace Wetware.Linearizability.Scheduling;
 /// waited longest. A switch is located by counting the steps within one activity, such as one call of the test, so it stays valid when
 /// other activities are removed.
 /// </summary>
-/// <param name="Activity">What the thread was doing.</param>
-/// <param name="Step">Its steps in that activity.</param>
+/// <param name="Activity">The id of the activity of the thread that was running.</param>
+/// <param name="Step">The number of steps that this thread had taken in that activity.</param>
 /// <param name="Target">The id of the thread that ran next, or <see cref="Jump"/> for a jump of time.</param>
 internal readonly record struct Switch(int Activity, int Step, int Target)
 {

@@ -2,15 +2,15 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Linearizability.Scheduling;
 
-/// <summary>A timer in the time of one run. After that run, it does nothing.</summary>
+/// <summary>A timer in the virtual time of one run of a test. After that run, it does nothing.</summary>
 /// <param name="scheduler">Its scheduler.</param>
 /// <param name="fire">Runs inside the scheduler, so it may only start a thread or set a flag.</param>
 /// <param name="role">What it is for.</param>
 internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole role = TimerRole.Guard) : ITimer
 {
     /// <summary>
-    /// A timeout of at least this length is taken as a guard against hangs. Time does not jump to it, because no real thread stalls for so
-    /// long.
+    /// A timeout of at least this length is taken as a guard against hangs. Virtual time does not jump ahead to it while threads are ready
+    /// to run, because no real thread stalls for so long.
     /// </summary>
     private static readonly TimeSpan s_guardMin = TimeSpan.FromMinutes(1);
 
@@ -49,7 +49,8 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
         Arm(dueTime);
         if (dueTime >= TimeSpan.Zero && scheduler.Observer is { } observer)
         {
-            // A callback timer keeps the site that first set it, because it starts the same work wherever it is set again.
+            // A callback timer keeps the site (the place in the code) that first set it, because it starts the same work wherever it is set
+            // again.
             _site = role == TimerRole.Callback && _site != default ? _site : ControlledThread.Current.Site;
             Clock = ControlledThread.Current.Clock;
             IsGuard =

@@ -14,7 +14,9 @@ internal sealed class Fingerprints
     private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
     private readonly Queue<object?> _pending = new();
 
-    /// <summary>Whether no value of the type can be changed through a copy of it.</summary>
+    /// <summary>
+    /// Whether code that receives a value of the type can never change what the caller sees, directly or through references.
+    /// </summary>
     public static bool IsImmutable(Type type) => IsImmutable(type, []);
 
     public static InvalidOperationException ChangedBy(object? call) =>

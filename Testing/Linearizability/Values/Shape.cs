@@ -182,7 +182,10 @@ internal sealed class Shape
 
     private static bool IsUsers(Type type) => !IsLibraryCollection(type) && !IsIn(type, "System") && !IsIn(type, "Microsoft");
 
-    /// <summary>Whether other code can ask a collection for more than its items and its public members.</summary>
+    /// <summary>
+    /// Whether a user's collection class exposes state besides its items and the public fields and properties that are compared anyway, as
+    /// through a method.
+    /// </summary>
     private bool CanShowMore(Type level) =>
         IsUsers(level)
         && level
@@ -225,7 +228,10 @@ internal sealed class Shape
                 or "ToString"
             );
 
-    /// <summary>Whether the type's equality is that of its fields, which would compare the collections among them by reference.</summary>
+    /// <summary>
+    /// Whether the type is a tuple, an anonymous type or a record with a generated <c>Equals</c>. That method would compare fields that
+    /// hold collections by reference, so the fields are compared one by one instead.
+    /// </summary>
     private static bool IsComposite(Type type) =>
         (type.Namespace == "System" && typeof(ITuple).IsAssignableFrom(type))
         || type.Name.StartsWith("<>f__AnonymousType", StringComparison.Ordinal)

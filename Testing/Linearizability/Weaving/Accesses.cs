@@ -8,7 +8,7 @@ namespace Wetware.Linearizability.Weaving;
 /// <summary>Says which instructions another thread could observe or influence.</summary>
 internal static class Accesses
 {
-    /// <summary>A load or a store of memory that may be shared; otherwise null.</summary>
+    /// <summary>Describes an instruction that loads or stores memory which threads might share; null for any other instruction.</summary>
     public static Access? OfMemory(Instruction instruction, Instruction? previous)
     {
         var code = instruction.OpCode.Code;
@@ -134,8 +134,8 @@ internal static class Accesses
         : $"{Site.Plain(callee.DeclaringType.Name)}.{callee.Name.Replace("get_", "", StringComparison.Ordinal)}";
 
     /// <summary>
-    /// The factory parameters of a call, as of <c>Lazy</c>, whose results are stored by code that is not rewritten. They need a preemption
-    /// point, because another thread may store its result first.
+    /// The parameters of a call that take a factory delegate, as in the constructor of <c>Lazy</c>, whose result is stored by code that is
+    /// not rewritten. Each factory needs a preemption point after it returns, because another thread may store its result first.
     /// </summary>
     public static IEnumerable<ParameterDefinition> FactoriesOf(MethodReference callee) =>
         (callee.DeclaringType.Namespace, callee.DeclaringType.Name)

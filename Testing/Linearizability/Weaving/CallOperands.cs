@@ -90,7 +90,7 @@ internal static class CallOperands
         };
     }
 
-    /// <summary>Whether it only makes a lazy query or a wrapper of its arguments, or stores them.</summary>
+    /// <summary>Whether the call only makes a lazy query or a wrapper of its arguments, or stores them.</summary>
     private static bool KeepsArguments(MethodReference callee) =>
         callee.Name.StartsWith("set_", StringComparison.Ordinal)
         || callee.Name is "Synchronized" or "SetOut" or "SetError" or "SetIn" or "AsQueryable" or "AsReadOnly" or "ReadOnly"
@@ -103,8 +103,8 @@ internal static class CallOperands
         );
 
     /// <summary>
-    /// Whether a type is one of the frequent thread-safe types, which get no probe. This only saves time: all other types are judged at run
-    /// time.
+    /// Whether a type is one of the frequent thread-safe types, which are never reported to the race detector. This only saves time: all
+    /// other types are judged at run time.
     /// </summary>
     private static bool IsNeverWatched(TypeReference type) =>
         type.Name is "String" or "Type" or "Exception" or "Action" or "IFormatProvider" or "Encoding"

@@ -6,7 +6,7 @@ namespace Wetware.Linearizability.Weaving;
 /// <summary>
 /// Decides in which runs the static fields of code-generating packages are reset. These fields cache the generated code, and generating it
 /// again takes as long as many runs. So they are reset for every run until a budget is used up, and then only for a share of the runs. The
-/// cost is counted in steps, so that a seed makes the same decisions on every computer.
+/// cost is counted in steps of the scheduler, not in time, so that a seed makes the same decisions on every computer.
 /// </summary>
 internal sealed class CodeGenerators(Predicate<Assembly> isPackage)
 {

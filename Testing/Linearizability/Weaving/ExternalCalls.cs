@@ -6,7 +6,7 @@ namespace Wetware.Linearizability.Weaving;
 /// <summary>Says which calls run code that cannot be rewritten: that of the file system, of a native library, or generated code.</summary>
 internal static class ExternalCalls
 {
-    /// <summary>Whether it reaches the file system or another process, or wraps a native function.</summary>
+    /// <summary>Whether the call reaches the file system or another process, or wraps a native function.</summary>
     public static bool LeavesProcess(MethodReference callee) =>
         (callee.DeclaringType.Namespace, callee.DeclaringType.Name, callee.Name)
             is
@@ -28,7 +28,7 @@ internal static class ExternalCalls
                 ("System.Reflection.Emit", "CreateDelegate" or "CreateType" or "CreateTypeInfo")
         || member is { Name: ".ctor", DeclaringType.FullName: "System.Reflection.Emit.DynamicMethod" };
 
-    /// <summary>Whether it creates a regular expression with options, which may say that it is compiled.</summary>
+    /// <summary>Whether the call creates a regular expression with options, which might include <c>RegexOptions.Compiled</c>.</summary>
     public static bool MayCompileRegex(MethodReference callee) =>
         callee is { Name: ".ctor", DeclaringType.FullName: "System.Text.RegularExpressions.Regex", Parameters.Count: > 1 };
 

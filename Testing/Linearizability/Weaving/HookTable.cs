@@ -6,7 +6,10 @@ using Wetware.Linearizability.Races;
 
 namespace Wetware.Linearizability.Weaving;
 
-/// <summary>Finds the hook for a call, by the rules of <see cref="ReplacesAttribute"/>, and imports it into one module.</summary>
+/// <summary>
+/// Finds the hook (the method that replaces one of the base library) for a call, by the rules of <see cref="ReplacesAttribute"/>, and
+/// imports it into one module.
+/// </summary>
 internal sealed class HookTable
 {
     private readonly ModuleDefinition _module;
@@ -74,7 +77,7 @@ internal sealed class HookTable
         return Instruction.Create(OpCodes.Call, method);
     }
 
-    /// <summary>The instructions that take the place of a call; null if it stays.</summary>
+    /// <summary>The instructions that take the place of a call; null if the call has no hook.</summary>
     /// <param name="callee">The method or constructor.</param>
     /// <param name="owner">The type on which it is called.</param>
     public Instruction[]? Replace(MethodReference callee, TypeReference owner)

@@ -8,7 +8,8 @@ namespace Wetware.Linearizability.Weaving;
 
 /// <summary>
 /// Says which elements of its arrays and spans a call of the base library uses. Threads may use different parts of one buffer, so no range
-/// is guessed: <c>WriteInt32(buffer.AsSpan(4), 1)</c> gets all the rest of the buffer, and counts as a write of its first element.
+/// is guessed: <c>WriteInt32(buffer.AsSpan(4), 1)</c> receives all the rest of the buffer but uses only some of it, so it counts as a write
+/// of the span's first element only.
 /// </summary>
 internal sealed class MemoryOperands(MethodReference callee, HookTable hooks)
 {
@@ -124,7 +125,8 @@ internal sealed class MemoryOperands(MethodReference callee, HookTable hooks)
                 || (callee.Name == "CopyTo" && FormOf(position) != Form.Span);
         }
 
-        // The source of a copy is not reported as a race. TornCopies lets the copy tear instead.
+        // The source of a copy is not reported as a race. Instead, TornCopies copies it in two halves, so that a concurrent write shows as
+        // a torn value.
         return !(IsCopy && position == 0)
             && (
                 FormOf(position) != Form.Array || callee.Parameters.All(static one => one.ParameterType.MetadataType != MetadataType.Int64)

@@ -8,10 +8,16 @@ using static Mono.Cecil.Cil.Instruction;
 
 namespace Wetware.Linearizability.Weaving;
 
-/// <summary>Inserts the probes into one method, and redirects its calls to their hooks.</summary>
+/// <summary>
+/// Rewrites one method. It inserts probes, which are calls that let the scheduler switch threads or that inform the race detector. It also
+/// redirects calls of the base library to their replacements, the hooks.
+/// </summary>
 internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Func<Site, SiteTraits, SiteId> register)
 {
-    /// <summary>The options of tasks and continuations that bypass <see cref="PoolCapture"/>.</summary>
+    /// <summary>
+    /// The options of tasks and continuations that would bypass <see cref="PoolCapture"/>, and so run the task outside the scheduler. They
+    /// are masked out.
+    /// </summary>
     private const int Escaping = (int)(TaskCreationOptions.LongRunning | TaskCreationOptions.PreferFairness);
 
     private readonly List<Instruction> _code = [];
@@ -190,7 +196,8 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     }
 
     /// <summary>
-    /// Returns the instructions that replace a store which may be wider than a word, so that it can tear. Null for any other instruction.
+    /// Returns the instructions that replace a store which may be wider than a word, so that it is made in parts and a reader can see a
+    /// torn value. Null for any other instruction.
     /// </summary>
     private Instruction[]? Tearing(Instruction[] group, Accesses.Access access)
     {
@@ -512,7 +519,8 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     }
 
     /// <summary>
-    /// Saves a call's arguments from a position on in locals, emits code that works on the stack beneath, and reloads them.
+    /// Emits code that moves a call's arguments, from the given position on, from the stack into locals. The code of <c>emit</c> follows,
+    /// and finds the preceding operand on top of the stack. Then the arguments are loaded again.
     /// </summary>
     private void Beneath(MethodReference callee, int position, Action emit)
     {
@@ -550,7 +558,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         return Create(OpCodes.Ldc_I4, register(site, access.Traits).Value);
     }
 
-    /// <summary>Adds the value on the stack to the trace.</summary>
+    /// <summary>
+    /// Returns the instructions that record the value on top of the stack in the run's trace; none if the trace cannot show its type.
+    /// </summary>
     private Instruction[] Show(Accesses.Access access) =>
         access.Value switch
         {

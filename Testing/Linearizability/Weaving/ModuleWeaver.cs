@@ -9,12 +9,14 @@ namespace Wetware.Linearizability.Weaving;
 
 /// <summary>Rewrites a module, so that its threads run under the scheduler. Types and members keep their names and their order.</summary>
 /// <param name="module">The module.</param>
-/// <param name="register">Numbers a site.</param>
+/// <param name="register">Assigns an id to a site: an instruction before which threads can switch.</param>
 internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTraits, SiteId> register)
 {
     private readonly HookTable _hooks = new(module);
 
-    /// <param name="inheritsStatics">Whether static fields start with the values that they have outside the sandbox.</param>
+    /// <param name="inheritsStatics">
+    /// Whether static fields start with the values that they have in the original assembly, which stays loaded.
+    /// </param>
     public void Weave(bool inheritsStatics)
     {
         var access = new CustomAttribute(module.ImportReference(typeof(IgnoresAccessChecksToAttribute).GetConstructors()[0]));
@@ -45,7 +47,7 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
 
     /// <summary>
     /// Ensures that a type with static fields has a static constructor, at whose end the fields' initial state is captured. Returns false
-    /// for any other type.
+    /// if the type has no static constructor and needs none, or was added by the compiler or a coverage collector.
     /// </summary>
     public static bool EnsureStaticConstructor(TypeDefinition type)
     {

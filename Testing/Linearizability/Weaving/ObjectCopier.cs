@@ -15,7 +15,9 @@ internal sealed class ObjectCopier(TypeMap types, Twins twins)
 {
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
 
-    /// <exception cref="NotSupportedException">It refers to code that was generated at run time, such as a mock.</exception>
+    /// <exception cref="NotSupportedException">
+    /// The value cannot be copied, as when it refers to code that was generated at run time, such as a mock.
+    /// </exception>
     public object? Copy(object? value)
     {
         try
@@ -140,7 +142,8 @@ internal sealed class ObjectCopier(TypeMap types, Twins twins)
             var part = from.GetValue(value);
             var copied = part is int[] numbers && Shape.IsIn(from.DeclaringType!, "System.Collections") ? numbers.Clone() : Visit(part);
 
-            // Keep the original if the copy does not fit the field: a shared type refers to the original of a rewritten type.
+            // Keep the original if the copy does not fit the field. That happens in a type that is not rewritten: its fields have the
+            // original types, not the rewritten ones.
             to.SetValue(copy, to.FieldType.IsInstanceOfType(copied) ? copied : part);
         }
 

@@ -10,7 +10,8 @@ namespace Wetware.Linearizability.Weaving;
 
 /// <summary>
 /// A second, rewritten copy of the code under test and of the libraries that it uses, with static state of its own. Its types differ from
-/// the originals, so objects enter and leave it as copies. The core library, this package and the test frameworks are shared.
+/// the originals, so objects enter and leave it as copies. The core library, this package and the test frameworks are shared: they are not
+/// rewritten, and both sides use the same assembly.
 /// </summary>
 internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 {
@@ -65,10 +66,15 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     /// <summary>Resets static fields between runs; null if they keep their values. Set it before any rewritten code runs.</summary>
     public StaticFields? Statics { get; set; }
 
-    /// <summary>The shared assemblies that rewritten code has asked for, apart from the base library and this one.</summary>
+    /// <summary>
+    /// The shared assemblies that rewritten code has asked for, apart from the base library, this package, and those passed to the
+    /// constructor.
+    /// </summary>
     public IEnumerable<Assembly> NotRewritten => _notRewritten.Keys;
 
-    /// <summary>Whether an assembly belongs to a test framework or a coverage collector, or is used by this one.</summary>
+    /// <summary>
+    /// Whether an assembly belongs to a test framework or a coverage collector, or is a dependency of this package, such as FsCheck.
+    /// </summary>
     public static bool IsTestTool(string name) =>
         Array.Exists(s_shared, start => $"{name}.".StartsWith(start + ".", StringComparison.OrdinalIgnoreCase));
 
@@ -99,7 +105,8 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
                 .Where(static field => !field.IsInitOnly && !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute)))
         )
         {
-            // Do not take over an object of the base library, such as a lock or a random generator: it would be shared, not copied.
+            // If the sandbox's field already holds an object of the base library, such as a lock or a random generator, keep it. The
+            // original's object would be shared, not copied.
             var own = type.GetField(field.Name, StaticSnapshot.Statics)!;
             var isCopied =
                 original.Assembly == sandbox._entry

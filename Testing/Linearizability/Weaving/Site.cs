@@ -2,12 +2,14 @@ namespace Wetware.Linearizability.Weaving;
 
 /// <summary>An instruction before which threads can switch.</summary>
 /// <param name="Action">What it does, such as <c>read _count</c>.</param>
-/// <param name="Method">The method that has it, as its author knows it.</param>
+/// <param name="Method">The method that contains it, by its name in the source and not a name that the compiler has generated.</param>
 /// <param name="File">The source file; null without symbols.</param>
 /// <param name="Line">The line there.</param>
 internal sealed record Site(string Action, string Method, string? File, int Line)
 {
-    /// <summary>Names the compiler's field that leads from a lambda's variables to those of the enclosing scope.</summary>
+    /// <summary>
+    /// The name that traces show for the compiler-generated field that leads from a lambda's variables to those of the enclosing scope.
+    /// </summary>
     public const string Closure = "captured variables";
 
     /// <summary>The name that the containing method shares with its async state machine. See <see cref="FunctionName"/>.</summary>
@@ -33,7 +35,7 @@ internal sealed record Site(string Action, string Method, string? File, int Line
 
     public string Place => File is null ? Method : $"{File[(File.AsSpan().LastIndexOfAny('/', '\\') + 1)..]}:{Line}";
 
-    /// <summary>The name of a method as its author knows it, given the full name of its type.</summary>
+    /// <summary>The name of a method in the source, even for a lambda or a state machine in it, given the full name of its type.</summary>
     public static string MethodName(string type, string method)
     {
         var nesting = type.Split('[')[0].Split('/', '+');

@@ -13,7 +13,10 @@ namespace Wetware.Linearizability.Weaving;
 /// run has changed <c>Registry</c> too, the two cannot be told apart, and its state at the end of the run is kept.
 /// </remarks>
 /// <param name="isUsers">Whether an assembly is the user's own code.</param>
-/// <param name="isRestored">Whether the objects of an assembly have all their state in their fields.</param>
+/// <param name="isRestored">
+/// Whether the instance fields that an assembly declares may be saved and restored, because its objects have all their state in their
+/// fields.
+/// </param>
 internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assembly> isRestored)
 {
     private readonly Lock _gate = new();
@@ -24,7 +27,10 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
     private readonly List<StaticSnapshot> _incomplete = [];
     private int _runs;
 
-    /// <summary>The types and assemblies whose fields have not always been restored.</summary>
+    /// <summary>
+    /// The names of the types and assemblies whose static fields have kept their values between at least two runs, or cannot be fully
+    /// restored.
+    /// </summary>
     public SortedSet<string> Kept { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The objects of the initial state.</summary>
@@ -71,7 +77,9 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
         }
     }
 
-    /// <summary>A type of the user whose state is too large to be restored, and has changed; null for none.</summary>
+    /// <summary>
+    /// Names a user's type whose static fields reach too many objects to be restored, and whose state a run has changed; null for none.
+    /// </summary>
     public string? FindUnrestored()
     {
         lock (_gate)
@@ -96,7 +104,7 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
     }
 
     /// <summary>Restores the static fields to their initial state. Call it only while no controlled thread runs.</summary>
-    /// <param name="keeps">The assemblies that are left out this time.</param>
+    /// <param name="keeps">Selects the assemblies whose static fields are not restored this time.</param>
     public void Restore(Predicate<Assembly> keeps)
     {
         lock (_gate)

@@ -61,10 +61,10 @@ internal sealed class StaticSnapshot
 
     public bool IsComplete => _seen.Count <= ObjectsMax;
 
-    /// <summary>It is restored once in this many runs.</summary>
+    /// <summary>The snapshot is restored once in this many runs.</summary>
     public int Period => 1 + (_seen.Count / ObjectsPerRun);
 
-    /// <summary>The type of an object whose state is left alone, such as a stream; null for none.</summary>
+    /// <summary>The type of a reachable object whose state cannot be restored, such as a stream; null for none.</summary>
     public Type? Unrestorable { get; }
 
     /// <summary>

@@ -5,7 +5,10 @@ using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Weaving;
 
-/// <summary>Finds the counterparts of types and their members on the other side of a <see cref="Sandbox"/>. Thread-safe.</summary>
+/// <summary>
+/// Finds the counterparts of types and their members on the other side of a <see cref="Sandbox"/>: the rewritten type for an original, or
+/// the reverse. Thread-safe.
+/// </summary>
 internal sealed class TypeMap(Func<Assembly, Assembly> counterpart)
 {
     private const BindingFlags Declared =
@@ -76,7 +79,7 @@ internal sealed class TypeMap(Func<Assembly, Assembly> counterpart)
     }
 
     /// <param name="Target">The type of the copy.</param>
-    /// <param name="Fields">The fields of both.</param>
+    /// <param name="Fields">Each field of the source type, paired with that of the copy's type.</param>
     /// <param name="IsPlainData">Whether it is a struct without references.</param>
     /// <param name="HasIdentity">Whether its objects are compared by reference.</param>
     /// <param name="IsHashed">Whether it stores hashes, which differ between the sides.</param>

@@ -89,7 +89,7 @@ internal sealed class WovenImage
         return context.LoadFromStream(code, _symbols.Length > 0 ? symbols : null);
     }
 
-    /// <summary>Finds references where the runtime finds them.</summary>
+    /// <summary>Resolves a referenced assembly to the file that the original assembly's load context uses for it.</summary>
     private sealed class Resolver(AssemblyLoadContext context) : IAssemblyResolver
     {
         private readonly Dictionary<string, AssemblyDefinition> _read = [];
