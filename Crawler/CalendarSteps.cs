@@ -17,8 +17,9 @@ internal static partial class CalendarSteps
     private const long ZoneSeconds = 15 * 60;
 
     /// <summary>
-    /// Whether a link is a calendar step outside the given years: the two URLs differ only in their numbers, and either cross a new year,
-    /// as from /2040/12 to /2041/01, or advance a Unix time beyond the last year.
+    /// Whether a link is a calendar step outside the given years: the URL of the linking page (<c>from</c>) and the link's target
+    /// (<c>to</c>) differ only in their numbers, and either cross a new year, as from /2040/12 to /2041/01, or advance a Unix time beyond
+    /// the last year.
     /// </summary>
     public static bool Leaves(string from, string to, int yearFirst, int yearLast)
     {

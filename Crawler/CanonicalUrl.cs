@@ -7,8 +7,9 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// An http or https URL as a browser requests it: serialized by the WHATWG URL standard, without user and fragment. It is ASCII. Two of
-/// them are equal only if a server cannot tell them apart. Parsing a canonical URL returns the same URL.
+/// An http or https URL as a browser requests it: serialized by the WHATWG URL standard, without user and fragment. It is ASCII. Two
+/// instances are equal only if their texts are identical, so that a server cannot tell them apart. Parsing a canonical URL returns the same
+/// URL.
 /// </summary>
 public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
 {

@@ -18,7 +18,7 @@ public static class Charset
     /// <summary>The encoding of a page.</summary>
     /// <param name="body">The page's bytes.</param>
     /// <param name="headerCharset">The charset parameter of its Content-Type, or null.</param>
-    /// <param name="isHtml">False for XML and other text: meta elements do not count there, and the default is UTF-8.</param>
+    /// <param name="isHtml">False for XML and other text: meta elements are then ignored, and the default is UTF-8.</param>
     public static WebEncoding Detect(ReadOnlySpan<byte> body, string? headerCharset, bool isHtml = true)
     {
         var label = body switch

@@ -35,8 +35,10 @@ public static class ContentType
 
     /// <summary>The type that the header names. If it names none, the type that the body's start shows (section 7.1).</summary>
     /// <param name="header">The Content-Type header.</param>
-    /// <param name="body">The decoded body.</param>
-    /// <param name="noSniff">Whether the server forbids taking the body for markup.</param>
+    /// <param name="body">The decompressed body.</param>
+    /// <param name="noSniff">
+    /// Whether the server has sent "X-Content-Type-Options: nosniff". The body is then never detected as HTML or XML.
+    /// </param>
     public static string Sniff(string? header, ReadOnlySpan<byte> body, bool noSniff = false)
     {
         var named = MediaTypeOf(header);

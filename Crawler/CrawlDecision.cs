@@ -14,7 +14,10 @@ internal sealed record CrawlDecision(QueueCommand Command)
     /// </summary>
     public IReadOnlyList<QueueCommand> Before { get; init; } = [];
 
-    /// <summary>The parts of archived responses that are stored before the final transaction, which refers to them.</summary>
+    /// <summary>
+    /// Responses for the crawl's WARC archive, each divided into parts. They are stored before <c>Command</c>, which then gets a reference
+    /// to each of them.
+    /// </summary>
     public IReadOnlyList<List<byte[]>> EarlyParts { get; init; } = [];
 
     /// <summary>The result that is stored; null if the URL stays in the frontier, the queue of URLs to fetch.</summary>

@@ -4,7 +4,8 @@ namespace Wetware.Crawler;
 internal static class CrawlLimits
 {
     /// <summary>
-    /// The most partitions of a crawl. Each needs a forwarding queue (an outbox) for every other one, so the cost grows with the square.
+    /// The most partitions of a crawl. A partition is a shard of the crawl's URL queue. Each needs a forwarding queue (an outbox) for every
+    /// other one, so the cost grows with the square of their number.
     /// </summary>
     public const int PartitionsMax = 64;
 
@@ -32,8 +33,8 @@ internal static class CrawlLimits
     public const uint LeasesMax = 20;
 
     /// <summary>
-    /// The maximum number of distinct URLs of a crawl. It is half the capacity of the URL queue, which must also hold redirects. Further
-    /// links count as over budget.
+    /// The maximum number of distinct URLs in each partition of a crawl. It is half the capacity of the URL queue, which must also hold
+    /// redirects. Further links count as over budget.
     /// </summary>
     public const ulong UrlsMax = 1_000_000_000;
 
@@ -60,13 +61,13 @@ internal static class CrawlLimits
 
     /// <summary>
     /// The number of visits per worker that may hold a whole body in memory. Further visits wait. A visit is the fetching and processing of
-    /// one URL.
+    /// one URL. A worker is one unit of the parallelism that a crawl has on a node.
     /// </summary>
     public const int WorkerBodiesMax = 4;
 
     /// <summary>
     /// The maximum number of concurrent visits per worker. Visits that wait for a server count too, because each has a socket. At the
-    /// limit, slow visits are aborted.
+    /// limit, slow first attempts are aborted to make room.
     /// </summary>
     public const int WorkerVisitsMax = 32;
 
@@ -77,40 +78,43 @@ internal static class CrawlLimits
     public const int ProcessVisitsMax = 2048;
 
     /// <summary>
-    /// The time in milliseconds for which the first attempt at a URL is never aborted, which is enough for most servers. After that, it can
-    /// be aborted to make room for another visit.
+    /// The time in milliseconds that the first attempt at a URL may run before it can be aborted to make room for another visit. Most
+    /// servers answer within this time.
     /// </summary>
     public const int FirstAttemptMillisecondsMin = 1000;
 
     /// <summary>
-    /// The milliseconds by which a retry is deferred if half of the allowed visits are already retries. Each deferral ends the URL's lease.
+    /// The milliseconds by which a retry is deferred if retries already make up half of the concurrent visits that its partition may run on
+    /// the node. The URL goes back to the queue for that time.
     /// </summary>
     public const uint PutOffMilliseconds = 5000;
 
     /// <summary>
-    /// The bytes of robots.txt files whose rules a node caches for a crawl. Beyond the limit, it reads the files from the cluster again.
+    /// The maximum total size in bytes of the robots.txt files whose rules a node caches for a crawl. Beyond the limit, the node empties
+    /// its cache, and reads the files from the cluster again.
     /// </summary>
     public const int RobotsCacheBytesMax = 8 << 20;
 
     /// <summary>
-    /// The maximum number of sitemaps of a crawl: two full indexes. Further ones are skipped, and counted in the result of their index.
+    /// The maximum number of sitemaps of a crawl: as many as two full sitemap indexes list. Further sitemaps are skipped, and counted in
+    /// the result of the index that lists them.
     /// </summary>
     public const int SitemapsMax = 100_000;
 
     /// <summary>
-    /// The maximum number of files on the way to a page: a robots.txt and up to six nested sitemaps. Deeper sitemaps are skipped and
-    /// counted.
+    /// The maximum length of a chain of files that list one another: a robots.txt and up to six nested sitemaps. Deeper sitemaps are
+    /// skipped and counted.
     /// </summary>
     public const int SitemapLevelsMax = 7;
 
     /// <summary>
-    /// The most characters of all links that one result of a link check lists, so that the result fits in a message. Further links count as
-    /// cut.
+    /// The most characters of all links that one result of a link check lists, so that the result fits in a message. Further links are left
+    /// out, and counted in the result's <c>LinksCut</c>.
     /// </summary>
     public const int TargetCharactersMax = 1 << 20;
 
     /// <summary>
-    /// The maximum number of concurrent requests of all WebAssembly programs to one host, as for a crawl. Further requests wait.
+    /// The maximum number of concurrent requests of all WebAssembly programs to one host. Further requests wait.
     /// </summary>
     public const int HostPermitsMax = 16;
 
@@ -124,7 +128,7 @@ internal static class CrawlLimits
     public const uint HostWaitMilliseconds = 300_000;
 
     /// <summary>
-    /// The longest interval in milliseconds between requests to a host that is down. The crawl resumes at most this long after the host is
+    /// The longest pause in milliseconds between requests to a host that is down. The crawl resumes at most this long after the host is
     /// back.
     /// </summary>
     public const uint OutageRestMillisecondsMax = 10_000;
@@ -142,8 +146,8 @@ internal static class CrawlLimits
     public const int WaitNotesShownMax = 3;
 
     /// <summary>
-    /// The maximum bytes of a page's anchors, and of its links with fragments, so that its result fits in a message. The rest are not
-    /// checked.
+    /// The maximum total bytes of a page's anchors (the ids and names to which a URL fragment can refer), so that its result fits in a
+    /// message. The same limit applies separately to its links with fragments. A link check does not check those beyond the limit.
     /// </summary>
     public const int FragmentBytesMax = 768 << 10;
 }

@@ -7,10 +7,10 @@ namespace Wetware.Crawler;
 /// <summary>The settings that all workers of a crawl share.</summary>
 /// <param name="Partitions">
 /// The partitions of the frontier, which is the queue of URLs to fetch. The first partition is in the same placement group (shard of the
-/// cluster) as the results and the keys.
+/// cluster) as the results and the crawl's entries in the replicated key-value store.
 /// </param>
 /// <param name="Results">The queue of results. A result is added together with the ack of its URL, so each URL has one.</param>
-/// <param name="Keys">The prefix of the keys that are removed when the crawl ends.</param>
+/// <param name="Keys">The prefix of the crawl's keys in the key-value store. They are removed when the crawl ends.</param>
 /// <param name="Request">The options.</param>
 /// <param name="Scope">The rules for which URLs may be fetched.</param>
 /// <param name="Retry">Which failures are retried.</param>
@@ -23,7 +23,10 @@ internal sealed record CrawlPlan(
     RetryPolicy Retry
 )
 {
-    /// <summary>The queue that orders the WARC records of all partitions.</summary>
+    /// <summary>
+    /// The main queue of the WARC archive, which belongs to the first partition. It defines the order of all records, and holds references
+    /// to those that the other partitions store.
+    /// </summary>
     public QueueId Archive => Partitions[0].Archive;
 
     /// <summary>
@@ -39,7 +42,8 @@ internal sealed record CrawlPlan(
     public bool HasRounds => Request is { DepthMax: < uint.MaxValue, Scores.Count: 0 } && Partitions.Count == 1;
 
     /// <summary>
-    /// The settings for reading pages. A link check wants all links and assets, even if a page's robots directives say otherwise.
+    /// The settings for reading pages. A link check (a crawl that reports broken links) reads all links and assets, even if a page's robots
+    /// directives say otherwise.
     /// </summary>
     public FetchSettings Reading { get; } =
         Request.CheckLinks
@@ -51,14 +55,14 @@ internal sealed record CrawlPlan(
             : Request.Fetch;
 
     /// <summary>
-    /// The name of the cookie jar. It keeps the cookies of a renewed login apart from those of the first login, whose jar has an empty
-    /// name.
+    /// The name of the cookie jar: empty at first, and another name after the user has given the crawl new credentials. Cookies from the
+    /// old login would otherwise override the new ones.
     /// </summary>
     public string CookieJar { get; init; } = "";
 
     /// <summary>
     /// Whether the crawl's cluster level (the version of the replicated behaviour) lets all nodes wait for a host that is down, and skip a
-    /// URL that is marked as done.
+    /// start URL for which an earlier crawl already has the result.
     /// </summary>
     public bool HandlesOutages => Request.Level >= Protocol.FeatureLevel.CrawlOutages;
 
@@ -73,12 +77,15 @@ internal sealed record CrawlPlan(
     public bool IsTooLong(ulong restMilliseconds) => restMilliseconds > Request.HostWait?.TotalMilliseconds;
 
     /// <summary>
-    /// Whether a redirect at this depth must also yield the links of its target. The target may already have been fetched at a greater
-    /// depth, where its links were too deep to follow.
+    /// Whether a redirect at this depth must also yield the links of its target, even if the crawl already knows that target. The target
+    /// may already have been fetched at a greater depth, where its links were too deep to follow.
     /// </summary>
     public bool NeedsLinksAt(uint depth) => HasRounds && depth < Request.DepthMax;
 
-    /// <summary>Whether the next page of a task is outside the scope of a link check, so that only its status matters.</summary>
+    /// <summary>
+    /// Whether the crawl is a link check, and the URL that the task requests next is outside the crawl's scope. Only the status of the
+    /// response then matters, and its links are not followed.
+    /// </summary>
     public bool OnlyChecks(UrlTask task) =>
         Request.CheckLinks && task.Depth > 0 && Scope.Judge(task.Target, task.Depth, task.Target.Authority) != LinkVerdict.Follow;
 
@@ -118,7 +125,8 @@ internal sealed record CrawlPlan(
     public QueueOperation Pace(LaneRateLimit pace) => QueueOperation.Pace(UrlsOf(pace.Lane), pace);
 
     /// <summary>
-    /// Ends a lease, and queues its task again in the lane of the host that gets its next request. The task does not count as a new URL.
+    /// Ends a lease, and queues its task again in the lane of the host that gets its next request. <c>next</c> is the updated task, and
+    /// does not count as a new URL.
     /// </summary>
     public QueueOperation[] Continue(LeasedUrl leased, UrlTask next) =>
         [QueueOperation.Ack(UrlsOf(leased), leased.Lease.Token), Resume(next)];
@@ -138,9 +146,9 @@ internal sealed record CrawlPlan(
         Frontier.Add(UrlsOf(LaneOf(task.Url)), Frontier.KeyOf(Request, task.Url), task, LaneOf(task.Url), Scope.ScoreOf(task.Url));
 
     /// <summary>
-    /// Splits a decision that touches several placement groups. A transaction can only send messages to other groups, so their keys and
-    /// rate limits move to earlier transactions, which are safe to repeat. Counter increments are not safe to repeat, so they stay in the
-    /// transaction that ends the lease.
+    /// Splits a decision (the transaction that ends a lease) that touches several placement groups. In groups other than its own, a
+    /// transaction can only enqueue messages. So changes to the keys and rate limits of those groups move to earlier transactions, which
+    /// are safe to repeat. Counter increments are not safe to repeat, so they stay in the transaction that ends the lease.
     /// </summary>
     public CrawlDecision Separate(LeasedUrl leased, CrawlDecision decision)
     {

@@ -6,7 +6,9 @@ namespace Wetware.Crawler;
 /// <summary>The rules of a crawl: which URLs it fetches, and which first. Safe for concurrent use.</summary>
 internal sealed class CrawlScope
 {
-    /// <summary>The score of a URL for which no rule gives one.</summary>
+    /// <summary>
+    /// The score of a URL that matches no score rule. A score is a priority from 0 to 7, and higher scores are fetched first.
+    /// </summary>
     public const byte ScoreDefault = 3;
 
     private readonly CrawlRequest _request;
@@ -65,14 +67,20 @@ internal sealed class CrawlScope
     /// <summary>Whether to follow a link or a redirect. The redirects of a start URL need not match an include pattern.</summary>
     /// <param name="url">Its target.</param>
     /// <param name="depth">The depth that the target would have.</param>
-    /// <param name="site">A host that the crawl has reached. It is in scope if it differs from a host of the scope only by "www.".</param>
+    /// <param name="site">
+    /// A host and port that the crawl has reached, such as that of the linking page. A target on this host is also in scope if the host
+    /// differs from one in the scope only by "www.".
+    /// </param>
     public LinkVerdict Judge(CanonicalUrl url, uint depth, string site = "") =>
         !HasHostOf(url) && !(url.Authority == site && IsTwin(site)) ? LinkVerdict.OutOfScope
         : IsFiltered(url, depth) ? LinkVerdict.Filtered
         : depth > _request.DepthMax ? LinkVerdict.TooDeep
         : LinkVerdict.Follow;
 
-    /// <summary>Whether to fetch an asset that a page needs. It gets the rules of a start URL: only hosts and exclusions count.</summary>
+    /// <summary>
+    /// Whether to fetch an asset that a page needs. The asset is judged like a start URL: the allowed hosts and the exclusions apply, but
+    /// not the include patterns or the depth limit.
+    /// </summary>
     public LinkVerdict JudgeRequisite(CanonicalUrl url, string site) => Judge(url, depth: 0, site);
 
     /// <summary>Whether a URL passes the depth limit and the filters. Its host is not checked.</summary>

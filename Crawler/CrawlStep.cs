@@ -86,12 +86,13 @@ internal sealed class CrawlStep(CrawlPlan plan)
     }
 
     /// <summary>
-    /// Decides how a lease ends for a URL that was not requested, and stores its result. The host's next request need not wait for a delay.
+    /// Decides how a lease ends for a URL that was not requested, and stores its result. Because no request was made, the host's next
+    /// request need not wait for the crawl delay.
     /// </summary>
     /// <param name="leased">The URL.</param>
     /// <param name="visit">The reason why the URL was not requested.</param>
     /// <param name="rules">The robots.txt of its host.</param>
-    /// <param name="trap">Why it looks like a trap; null if it has another problem.</param>
+    /// <param name="trap">Why the URL looks like a crawler trap; null if it is skipped for another reason.</param>
     public CrawlDecision Skip(LeasedUrl leased, Visit visit, RobotsRules rules, string? trap = null)
     {
         Invariant.Check(!visit.IsPage);
@@ -121,11 +122,15 @@ internal sealed class CrawlStep(CrawlPlan plan)
         return new(QueueCommand.Transact(end)) { EarlyParts = early };
     }
 
-    /// <summary>Gives the URL back without using up an attempt, for example because the lease was used to fetch robots.txt.</summary>
+    /// <summary>
+    /// Returns the URL to the frontier without using up one of its attempts, for example because the lease was used to fetch robots.txt.
+    /// </summary>
     public CrawlDecision Yield(LeasedUrl leased, LaneRateLimit pace, params QueueOperation[] more) =>
         new(QueueCommand.Transact([Pace(pace), QueueOperation.Nack(plan.UrlsOf(leased), leased.Lease.Token, givesBack: true), .. more]));
 
-    /// <summary>Gives the URL back because its host is down. The host is paused, and the URL does not use up an attempt.</summary>
+    /// <summary>
+    /// Returns the URL to the frontier because its host is down. The host is paused, and the URL does not use up an attempt.
+    /// </summary>
     public CrawlDecision Postpone(LeasedUrl leased, Visit visit, RobotsRules rules, uint rest, params QueueOperation[] more)
     {
         var pace = PaceAfter(leased, visit, rules);
@@ -185,7 +190,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
     }
 
     /// <summary>
-    /// Caches the links of a transaction that are likely to recur: those that the frontier already had, and those to another partition.
+    /// Caches the links of a committed transaction that are likely to recur, so that this node does not send them again. Those are the
+    /// links that the frontier already had, and those to another partition (shard) of the frontier.
     /// </summary>
     public void Learn(QueueCommand command, QueueReply reply)
     {
@@ -208,7 +214,9 @@ internal sealed class CrawlStep(CrawlPlan plan)
     public static QueueOperation[] ShareRest(Visit visit) =>
         AskedRest(visit) is > 0 and var rest ? [QueueOperation.Put(Frontier.RestKeyOf(visit.FinalUrl), default, rest)] : [];
 
-    /// <summary>The milliseconds of a Retry-After that applies to the whole host.</summary>
+    /// <summary>
+    /// The Retry-After of a 429 or 503 response in milliseconds, which applies to the whole host; 0 for any other status.
+    /// </summary>
     public static uint AskedRest(Visit visit) =>
         visit.Status is 429 or 503 ? (uint)Math.Min(visit.RetryAfterMilliseconds, CrawlLimits.WaitMillisecondsMax) : 0;
 
@@ -235,8 +243,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
     }
 
     /// <summary>
-    /// The assets of a page that must be fetched too. An HTML page that was served in place of an asset has none, because its relative
-    /// references could lead on forever.
+    /// The assets of a page that are fetched regardless of the depth limit and the include patterns; null for none. An HTML page that was
+    /// served in place of an asset has none, because its relative references could lead on forever.
     /// </summary>
     private IReadOnlySet<CanonicalUrl>? RequisitesOf(UrlTask task, Visit visit, PageLinks page) =>
         plan.Request is { PageRequisites: true, CheckLinks: false } && !(plan.IsOnlyRequisite(task) && ContentType.IsHtml(visit.MediaType))
@@ -244,7 +252,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
             : null;
 
     /// <summary>
-    /// Returns the links to follow, and counts the skipped ones by reason. A link check requests all links that no rule excludes.
+    /// Returns the links to follow, and counts the skipped ones by reason. A link check (a crawl that reports broken links) requests all
+    /// links that no rule excludes, even those outside its scope.
     /// </summary>
     private (List<ScoredLink> Links, SkippedLinks Skipped) Sort(
         UrlTask task,
@@ -296,8 +305,8 @@ internal sealed class CrawlStep(CrawlPlan plan)
         ];
         var (task, bytes) = (leased.Task, 0);
 
-        // In a breadth-first crawl, links are held back until all pages of smaller depths are done. Pages at the last depth add no links,
-        // so they need not wait. A link check goes one level deeper.
+        // In a breadth-first crawl, links are held back until all pages of smaller depths are done. Links to the last depth are not held
+        // back, because the pages there add no links. In a link check those pages do add links, so the exception applies one level deeper.
         var isHeld = plan.HasRounds && task.Depth + (plan.Request.CheckLinks ? 0 : 1) < plan.Request.DepthMax;
         foreach (var (url, score) in links)
         {

@@ -1,6 +1,9 @@
 namespace Wetware.Crawler;
 
-/// <summary>Why a visit returned no page. For a response with an error status, the status says why.</summary>
+/// <summary>
+/// Why the fetch of a URL returned no page. An HTTP error status alone is not one of these problems: the value is then <c>None</c>, and the
+/// status gives the reason.
+/// </summary>
 public enum FetchProblem
 {
     /// <summary>No problem.</summary>
@@ -45,7 +48,7 @@ public enum FetchProblem
     /// <summary>The connection broke, or the response was not valid HTTP.</summary>
     ProtocolBroken = 13,
 
-    /// <summary>The message in the queue is not a URL task.</summary>
+    /// <summary>A message in the crawl's URL queue cannot be decoded.</summary>
     TaskBroken = 14,
 
     /// <summary>The host's address is not public, and the crawl does not allow it.</summary>
@@ -57,7 +60,7 @@ public enum FetchProblem
     /// <summary>The proxy is unreachable, or refused the request.</summary>
     ProxyFailed = 17,
 
-    /// <summary>A redirect leads to a page that another result reports, so the page is not fetched again.</summary>
+    /// <summary>A redirect leads to a page for which the crawl stores another result, so the page is not fetched again.</summary>
     RedirectKnown = 18,
 
     /// <summary>A redirect from another URL reached this page earlier, and that URL's result reports it.</summary>
@@ -69,7 +72,7 @@ public enum FetchProblem
     /// <summary>A crawl with a login was redirected to a sign-in page.</summary>
     SignIn = 21,
 
-    /// <summary>A redirect would end the login of the crawl.</summary>
+    /// <summary>A redirect leads to a sign-out URL. It is not followed, because that would end the crawl's login.</summary>
     SignOut = 22,
 
     /// <summary>The response declares that it is a bot challenge, such as a CAPTCHA, instead of the page.</summary>

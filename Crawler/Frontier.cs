@@ -26,7 +26,10 @@ internal static class Frontier
             IsCompressed = true,
         };
 
-    /// <summary>A partition's share of a total. The shares of all partitions add up to the total.</summary>
+    /// <summary>
+    /// One partition's share of a total, such as the page limit. A partition is a shard of the frontier. The shares of all partitions add
+    /// up to the total.
+    /// </summary>
     public static ulong Share(ulong total, CrawlRequest request, int partition) =>
         (total / request.Partitions) + ((ulong)partition < total % request.Partitions ? 1u : 0);
 
@@ -66,8 +69,8 @@ internal static class Frontier
         var results = Sum(HostCounter.Pages) + Sum(HostCounter.Refused) + Sum(HostCounter.Failed);
         return status with
         {
-            // Accepted, the count of distinct URLs, leaves out sitemaps, which have no deduplication keys. So use the number of open and
-            // finished URLs if that is larger.
+            // Lanes.Accepted counts the distinct URLs, but leaves out sitemaps, which have no deduplication keys. So use the number of
+            // unfinished URLs plus the number of results, if that is larger.
             Found = Math.Max(Total(static one => one.Lanes!.Accepted), Total(static one => one.Stats.Open) + results),
             Waiting = Total(static one => one.Stats.Open - one.Stats.Leased),
             Leased = Total(static one => one.Stats.Leased),

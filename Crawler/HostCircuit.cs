@@ -2,14 +2,18 @@ namespace Wetware.Crawler;
 
 /// <summary>
 /// The circuit breaker of one host. Failures alone do not tell an outage from broken pages, and a crawl must not wait minutes for broken
-/// pages. So after some failures in a row, it probes a page that has worked before. Times are in milliseconds. One thread uses it at a
-/// time. Invariant: every failure counts as an attempt of its URL, except during an outage, and an outage lasts at most <c>wait</c>.
+/// pages. So after some failures in a row, the crawl requests (probes) a page that has worked before. Times are in milliseconds. One thread
+/// uses it at a time. Invariant: every failure uses up one of its URL's attempts, except while the crawl waits for an outage to end. It
+/// waits at most for <c>wait</c>.
 /// </summary>
-/// <param name="wait">The longest outage; null for the default, which applies only to a host that has answered.</param>
+/// <param name="wait">
+/// The longest time to wait for an outage to end. With null, the crawl waits for a default time, and only if the host has answered before.
+/// </param>
 internal sealed class HostCircuit(TimeSpan? wait)
 {
     /// <summary>
-    /// The number of failures in a row before a probe. It is half of a URL's attempts, so no URL fails for good before its host was probed.
+    /// The number of failures in a row before a probe. It is half of the six attempts that a crawl gives a URL, so no URL fails for good
+    /// before its host was probed.
     /// </summary>
     private const int FailuresMin = 3;
 
@@ -40,7 +44,7 @@ internal sealed class HostCircuit(TimeSpan? wait)
     /// <summary>A page of the host that has worked; null if none is known.</summary>
     public CanonicalUrl? GoodPage { get; private set; }
 
-    /// <summary>The last failure.</summary>
+    /// <summary>The description of the last failure.</summary>
     public string Cause { get; private set; } = "";
 
     public bool IsDown => _downSince is not null;
@@ -83,7 +87,9 @@ internal sealed class HostCircuit(TimeSpan? wait)
     /// </summary>
     /// <param name="visit">The failure.</param>
     /// <param name="now">Its time.</param>
-    /// <param name="isProbe">Whether the request was one that a working host would answer.</param>
+    /// <param name="isProbe">
+    /// Whether the request was a probe: one that a working host would answer, such as for <c>GoodPage</c> or robots.txt.
+    /// </param>
     /// <param name="hasAnswered">Whether the host has answered any node of the crawl.</param>
     /// <param name="referrer">A page of the host that has worked, if the task names one.</param>
     public uint? OnFailure(Visit visit, ulong now, bool isProbe, bool hasAnswered, CanonicalUrl? referrer)

@@ -1,7 +1,9 @@
 namespace Wetware.Crawler;
 
-/// <summary>The result of an item processor for one page.</summary>
-/// <param name="Item">The item; empty if the page yields no item.</param>
+/// <summary>
+/// The data that an item processor (a WebAssembly program, the crawl's selectors or a page handler) has extracted from one page.
+/// </summary>
+/// <param name="Item">The extracted data as text; empty for none.</param>
 /// <param name="Error">Why the processor failed; empty if it did not.</param>
 public readonly record struct ItemExtract(string Item, string Error)
 {
@@ -11,6 +13,6 @@ public readonly record struct ItemExtract(string Item, string Error)
     /// <summary>The links that the processor has found; null for none.</summary>
     internal IReadOnlyList<ScoredLink>? Links { get; init; }
 
-    /// <summary>The JSON objects of selectors or of a page handler; null for none.</summary>
+    /// <summary>The items that selectors or a page handler have produced, each as a JSON object; null for none.</summary>
     internal IReadOnlyList<string>? Items { get; init; }
 }

@@ -7,7 +7,7 @@ namespace Wetware.Crawler;
 /// its host.
 /// </summary>
 /// <param name="Lease">The lease.</param>
-/// <param name="Task">The URL.</param>
+/// <param name="Task">The URL with its depth, its referrer and its redirects so far.</param>
 /// <param name="Lane">The id of the rate-limited subqueue for its host.</param>
-/// <param name="Partition">The partition that has the lease.</param>
+/// <param name="Partition">The index of the partition (the shard of the crawl's URL queue) from which the URL was leased.</param>
 internal sealed record LeasedUrl(LeasedMessage Lease, UrlTask Task, ulong Lane, int Partition = 0);

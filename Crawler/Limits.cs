@@ -21,7 +21,7 @@ public static class Limits
     public const int TextCharactersMax = 256;
 
     /// <summary>
-    /// The maximum size in bytes of a robots.txt (RFC 9309, section 2.5: at least 500 kibibytes). Lines beyond them are ignored.
+    /// The maximum size in bytes of a robots.txt (RFC 9309, section 2.5: at least 500 kibibytes). Lines beyond this size are ignored.
     /// </summary>
     public const int RobotsBytesMax = 500 << 10;
 
@@ -43,8 +43,8 @@ public static class Limits
     public const uint CrawlDelayMillisecondsMax = CrawlLimits.WaitMillisecondsMax;
 
     /// <summary>
-    /// The bytes at the start of a page that are prescanned for a charset (WHATWG HTML, section 13.2.3.2). Beyond them, only a meta element
-    /// that the HTML tokenizer finds can name one.
+    /// The bytes at the start of a page that are prescanned for a charset (WHATWG HTML, section 13.2.3.2). After these bytes, only a meta
+    /// element that the HTML tokenizer finds can declare the charset.
     /// </summary>
     public const int CharsetPrescanBytes = 1024;
 
@@ -59,12 +59,14 @@ public static class Limits
     internal const int FramesMax = 3;
 
     /// <summary>
-    /// The highest limit on the links of a page that a crawl can set: four full sitemaps. A crawl that sets a higher one is refused.
+    /// The highest limit on the links of a page that a crawl can set: as many as four full sitemaps list. A crawl that sets a higher one is
+    /// refused.
     /// </summary>
     internal const int LinksMax = 200_000;
 
     /// <summary>
-    /// The maximum length in characters of all resolved links of a page, which are in memory together. Later links count as cut.
+    /// The maximum length in characters of all resolved links of a page, which are in memory together. Later links are dropped, and counted
+    /// in the result's <c>LinksCut</c>.
     /// </summary>
     internal const int LinkCharactersPerPageMax = 16 << 20;
 
@@ -101,7 +103,7 @@ public static class Limits
     /// </summary>
     internal const int DecompressionRatioMax = 1100;
 
-    /// <summary>The number of decoded bytes that are allowed at any compression ratio, because they cost little.</summary>
+    /// <summary>A body may decompress to this many bytes whatever its compression ratio, because they take little memory.</summary>
     internal const int DecompressedBytesMin = 1 << 20;
 
     /// <summary>
@@ -123,12 +125,14 @@ public static class Limits
     internal const int CookieBytesPerHostMax = 16 << 10;
 
     /// <summary>
-    /// The most times that a request is sent while reused connections turn out to be closed. Then it fails. Applies only to hosts without a
-    /// crawl delay.
+    /// The most times that a request is sent while reused connections turn out to be closed. After that, the request fails. A request to a
+    /// host with a crawl delay is sent only once.
     /// </summary>
     internal const int SendsMax = 8;
 
-    /// <summary>The largest body in bytes that all workers may decode concurrently. Larger bodies are decoded one at a time.</summary>
+    /// <summary>
+    /// The largest body in bytes that may be decoded concurrently with others. A node decodes larger bodies one at a time.
+    /// </summary>
     internal const int SmallBodyBytesMax = 1 << 20;
 
     /// <summary>
@@ -137,12 +141,12 @@ public static class Limits
     internal const int DownloadBytesMax = 48 << 20;
 
     /// <summary>
-    /// The maximum bytes of all downloads of a node in temporary files, which some systems keep in memory. At the limit, all downloads but
-    /// one wait.
+    /// The maximum bytes of all downloads of a node in temporary files, which some systems keep in memory. At the limit, downloads wait for
+    /// memory, and one at a time may exceed <c>DownloadBytesMax</c>.
     /// </summary>
     internal const int SpilledBytesMax = 256 << 20;
 
-    /// <summary>The maximum number of lookups of names that a node makes at a time, each on a thread. Further ones wait.</summary>
+    /// <summary>The maximum number of DNS lookups that a node makes at a time, each on a thread. Further ones wait.</summary>
     internal const int LookupsMax = 256;
 
     /// <summary>
@@ -161,10 +165,12 @@ public static class Limits
     /// </summary>
     internal const int KeptOriginsMax = 256;
 
-    /// <summary>Milliseconds for which a connection stays idle, longer than usual delays. Then it is closed.</summary>
+    /// <summary>Milliseconds after which an idle connection is closed. This is longer than usual crawl delays.</summary>
     internal const int IdleMillisecondsMax = 15_000;
 
-    /// <summary>The maximum number of host names whose addresses a crawl remembers. At the limit, the oldest is forgotten.</summary>
+    /// <summary>
+    /// The maximum number of host names whose addresses a crawl remembers. At the limit, the least recently used is forgotten.
+    /// </summary>
     internal const int NamesCachedMax = 10_000;
 
     /// <summary>Milliseconds for which addresses are remembered. The system's resolver does not tell their time to live.</summary>
@@ -185,7 +191,8 @@ public static class Limits
     internal const int ArchiveBytesMax = 1 << 20;
 
     /// <summary>
-    /// The maximum size in bytes of the body of a redirect or an error in the archive, enough for its message. A longer one is cut.
+    /// The maximum size in bytes of the body of a redirect or an error in the archive, enough for an error message. A longer body is
+    /// truncated.
     /// </summary>
     internal const int ErrorBodyBytesMax = 64 << 10;
 

@@ -11,7 +11,10 @@ namespace Wetware.Crawler;
 /// </summary>
 internal static class PageBuffers
 {
-    /// <summary>For each n, arrays of 2^n + 1 bytes: a reader needs one more byte to see that a body exceeds its limit.</summary>
+    /// <summary>
+    /// The spare arrays, by their length. Each length is a power of two plus one, because a reader needs one more byte to see that a body
+    /// exceeds its limit.
+    /// </summary>
     private static readonly ConcurrentDictionary<int, ConcurrentStack<WeakReference<byte[]>>> s_spare = [];
 
     /// <summary>Bytes of the largest array that comes from the common pool. Most pages fit.</summary>

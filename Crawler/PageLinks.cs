@@ -27,19 +27,19 @@ public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, 
     /// <summary>The encoding in which the page was read, or empty.</summary>
     public string Charset { get; init; } = "";
 
-    /// <summary>The URL that a browser loads within seconds, because the page has a refresh; null for none.</summary>
+    /// <summary>The target of a meta refresh or Refresh header whose delay is at most ten seconds; null for none.</summary>
     internal CanonicalUrl? Refresh { get; init; }
 
-    /// <summary>The links that a browser loads with the page; null for none.</summary>
+    /// <summary>The links to assets that a browser loads with the page, such as images and style sheets; null for none.</summary>
     internal IReadOnlySet<CanonicalUrl>? Assets { get; init; }
 
-    /// <summary>Whether the links are sitemaps: those of a robots.txt or of an index.</summary>
+    /// <summary>Whether the links are sitemaps: those of a robots.txt or of a sitemap index.</summary>
     internal bool ListsSitemaps { get; init; }
 
     /// <summary>The number of links that were removed from Links because they are sitemaps.</summary>
     internal int Sitemaps { get; init; }
 
-    /// <summary>The links that were left out, by reason.</summary>
+    /// <summary>The numbers of links that were left out, by reason.</summary>
     internal SkippedLinks Skipped { get; init; }
 
     /// <inheritdoc cref="PageItem.IsGuess"/>

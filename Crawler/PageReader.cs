@@ -9,7 +9,9 @@ namespace Wetware.Crawler;
 /// <summary>Finds the links of a response, and what it asks of crawlers: in its headers, and in HTML, sitemaps, feeds and CSS.</summary>
 public static class PageReader
 {
-    /// <summary>Reads the outcome of a visit. The cost is linear in the size of the body.</summary>
+    /// <summary>
+    /// Reads the links and robots directives in the last response of a visit. The cost is linear in the size of the body.
+    /// </summary>
     public static PageLinks Read(Visit visit, FetchSettings settings)
     {
         ArgumentNullException.ThrowIfNull(visit);
@@ -18,8 +20,8 @@ public static class PageReader
     }
 
     /// <summary>
-    /// Reads the outcome of a visit that began at <c>asked</c>. A request for /robots.txt is read as a robots.txt, wherever its redirects
-    /// lead.
+    /// Reads the links and robots directives of a visit whose first request was for <c>asked</c>. If the crawl uses sitemaps, a request for
+    /// /robots.txt is read as a robots.txt, wherever its redirects lead.
     /// </summary>
     internal static PageLinks Read(CanonicalUrl asked, Visit visit, FetchSettings settings, bool isSitemap)
     {
@@ -64,7 +66,7 @@ public static class PageReader
         return page.Finish() with { Defect = isWhole ? null : "the sitemap or feed breaks off; only its start was read" };
     }
 
-    /// <summary>Reads Refresh and Link (RFC 8288). The body's base and encoding do not apply to them.</summary>
+    /// <summary>Reads the Refresh header and the Link header (RFC 8288). The body's base URL and encoding do not apply to them.</summary>
     private static void ReadHeaders(ResponseHeaders headers, PageDraft page)
     {
         Invariant.Check(page.Encoding is null);

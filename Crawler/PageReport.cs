@@ -5,7 +5,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler;
 
-/// <summary>Makes the result of a URL.</summary>
+/// <summary>Builds the result that a crawl stores for a URL.</summary>
 public static class PageReport
 {
     /// <summary>The error in place of the items of a page that asks not to be indexed.</summary>
@@ -15,7 +15,7 @@ public static class PageReport
     /// <param name="task">The URL.</param>
     /// <param name="visit">The visit.</param>
     /// <param name="page">What <see cref="PageReader"/> found.</param>
-    /// <param name="attempts">The number of visits.</param>
+    /// <param name="attempts">The number of attempts to fetch the URL, including this one.</param>
     /// <param name="links">The number of the page's links that the crawl follows.</param>
     public static PageItem Describe(UrlTask task, Visit visit, PageLinks page, uint attempts, int links)
     {
@@ -68,7 +68,7 @@ public static class PageReport
         };
     }
 
-    /// <summary>The text for a problem in a result.</summary>
+    /// <summary>The description of a problem, as it appears in the error of a result.</summary>
     public static string Explain(FetchProblem problem) =>
         problem switch
         {

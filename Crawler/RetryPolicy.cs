@@ -8,10 +8,12 @@ namespace Wetware.Crawler;
 /// </summary>
 /// <param name="AttemptsMax">Attempts per URL. After the last one, the URL's result is the failure.</param>
 /// <param name="PauseMilliseconds">The pause after the first attempt.</param>
-/// <param name="PauseMillisecondsMax">The longest pause, even if the server asks for a longer one.</param>
+/// <param name="PauseMillisecondsMax">
+/// The longest pause between two attempts, even if the server's Retry-After asks for a longer one.
+/// </param>
 public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 500, uint PauseMillisecondsMax = 60_000)
 {
-    /// <summary>Four attempts; the second follows half a second after the first.</summary>
+    /// <summary>Four attempts; the second follows up to half a second after the first.</summary>
     public static RetryPolicy Default { get; } = new();
 
     /// <summary>Whether the visit failed for a reason that may be temporary.</summary>

@@ -9,7 +9,10 @@ namespace Wetware.Crawler;
 /// <param name="Body">
 /// The file's content; empty if the site has none. If the file is unreachable, this holds the cause as UTF-8 text instead.
 /// </param>
-/// <param name="Problem">Why it is unreachable. Then the URLs of the site fail for this reason (RFC 9309, section 2.3.1.4).</param>
+/// <param name="Problem">
+/// Why the file is unreachable; <c>None</c> if it is not. If it is unreachable, the URLs of the site fail for this reason (RFC 9309,
+/// section 2.3.1.4).
+/// </param>
 /// <param name="FreshUntil">The time at which the file must be fetched again, in milliseconds of the cluster's replicated clock.</param>
 internal sealed record RobotsFile(ReadOnlyMemory<byte> Body, FetchProblem Problem, ulong FreshUntil)
 {
@@ -33,7 +36,7 @@ internal sealed record RobotsFile(ReadOnlyMemory<byte> Body, FetchProblem Proble
             : null;
     }
 
-    /// <summary>Encodes the file, so that it fits in the values of at most two keys.</summary>
+    /// <summary>Encodes the file. The result fits in at most two values of the replicated key-value store.</summary>
     public byte[] Encode()
     {
         var body = Body.Span[..Math.Min(Body.Length, Limits.RobotsBytesMax + 1)];

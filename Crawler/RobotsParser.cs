@@ -33,8 +33,8 @@ public static class RobotsParser
     {
         var (own, everyone, others) = (new Group(), new Group(), new Group());
 
-        // A User-agent line starts a new group only after a rule (section 2.2.4). A Crawl-delay applies only to the User-agent lines since
-        // the last rule or delay.
+        // A User-agent line starts a new group only after a rule (section 2.2.4). A Crawl-delay applies only to the latest run of
+        // User-agent lines. Both a rule and a delay end such a run.
         HashSet<Group> ruled = [],
             delayed = [];
         var (hasRules, hasDelay) = (false, false);
@@ -78,7 +78,7 @@ public static class RobotsParser
     }
 
     /// <summary>
-    /// The references in the Sitemap lines, which apply to all crawlers. Without any, the conventional location of a sitemap.
+    /// The references in the Sitemap lines, which apply to all crawlers. If the file has none, returns the conventional "/sitemap.xml".
     /// </summary>
     internal static IEnumerable<string> Sitemaps(ReadOnlySpan<byte> file) => ListedSitemaps(file).DefaultIfEmpty("/sitemap.xml");
 

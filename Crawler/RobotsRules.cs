@@ -25,12 +25,14 @@ public sealed class RobotsRules
     /// <summary>Whether the server failed to deliver the file.</summary>
     public bool IsUnreachable => Refusal != FetchProblem.RobotsDisallow;
 
-    /// <summary>The problem of a URL that these rules do not allow.</summary>
+    /// <summary>
+    /// The reason that is reported for a URL that these rules do not allow: <c>RobotsDisallow</c>, or why the file is unreachable.
+    /// </summary>
     public FetchProblem Refusal { get; }
 
     /// <summary>
     /// Whether the path and query may be fetched. The longest matching rule decides; of two equally long rules, Allow wins. A path that no
-    /// rule matches is allowed. The RFC also allows /robots.txt itself.
+    /// rule matches is allowed. In the RFC's dialect, /robots.txt itself is always allowed.
     /// </summary>
     public bool Allows(ReadOnlySpan<char> pathAndQuery)
     {

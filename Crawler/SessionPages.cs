@@ -4,12 +4,15 @@ using Wetware.Crawler.Urls;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// Detects the crawler trap of a site that starts a new session on each page. A link with a new session id is fetched only if this node has
-/// not seen its page under another id. Safe for concurrent use.
+/// Detects the crawler trap of a site that starts a new session on each page. A link whose session id differs from that in its referrer's
+/// URL is fetched only if this node has not seen the linked page under another id. Safe for concurrent use.
 /// </summary>
 internal sealed class SessionPages
 {
-    /// <summary>The maximum number of remembered pages, which take 5 MB. Beyond it, each link to a new session counts as a trap.</summary>
+    /// <summary>
+    /// The maximum number of remembered pages, which take 5 MB. At the limit, a link to a further page counts as a trap whenever its
+    /// session id differs from its referrer's.
+    /// </summary>
     private const int PagesMax = 100_000;
 
     /// <summary>Maps the hash of a URL without its session ids to the hash of the first full URL that was seen for it.</summary>

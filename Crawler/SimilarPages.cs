@@ -6,15 +6,16 @@ namespace Wetware.Crawler;
 
 /// <summary>
 /// Finds pages with nearly the same text by their simhash (Manku, Jain and Das Sarma, 2007). Two hashes that differ in at most three bits
-/// agree in one of four blocks, so a page is listed under each block. A newer page can replace an older one in these lists. Safe for
-/// concurrent use.
+/// agree in at least one of their four 16-bit blocks, so a page is indexed by each block of its hash. The index holds one page for each
+/// value of a block, so a newer page can displace an older one. Safe for concurrent use.
 /// </summary>
 internal sealed class SimilarPages
 {
     private const int Blocks = 4;
 
     /// <summary>
-    /// The minimum number of words for a comparison. Pages with shorter texts often differ only in their pictures and links.
+    /// The minimum number of distinct pairs of adjacent words for a comparison. Pages with shorter texts often differ only in their
+    /// pictures and links.
     /// </summary>
     private const int WordsMin = 32;
 
@@ -25,7 +26,7 @@ internal sealed class SimilarPages
     private static readonly string[] s_common = ["script", "style", "nav", "footer", "aside", "select", "template"];
     private readonly Page?[] _pages = new Page?[Blocks << 16];
 
-    /// <summary>Returns the URL of a similar page of the same host. If there is none, remembers this page.</summary>
+    /// <summary>Returns the URL of a similar page of the same host. If there is none, remembers this page and returns null.</summary>
     public string? FindOrAdd(CanonicalUrl url, ReadOnlySpan<byte> html)
     {
         if (Hash(html) is not { } text)
@@ -50,7 +51,7 @@ internal sealed class SimilarPages
         return null;
     }
 
-    /// <summary>The simhash of the distinct pairs of words in the text of a page.</summary>
+    /// <summary>The simhash of the distinct pairs of words in the text of a page; null if it has too few or too many.</summary>
     private static ulong? Hash(ReadOnlySpan<byte> html)
     {
         var pairs = new HashSet<ulong>();
@@ -84,8 +85,8 @@ internal sealed class SimilarPages
     }
 
     /// <summary>
-    /// The length in bytes of the tag or comment at the start. For an element that the pages of a site have in common, the length of the
-    /// whole element.
+    /// The length in bytes of the tag or comment at the start. For an element that is usually the same on all pages of a site, such as nav
+    /// or script, returns the length of the whole element, so that its text is skipped.
     /// </summary>
     private static int MarkupLength(ReadOnlySpan<byte> html)
     {

@@ -14,7 +14,8 @@ internal static partial class Traps
     private const int RepeatsMax = 3;
 
     /// <summary>
-    /// The number of repeated names that a path may have. Real paths repeat a few in other positions, as in /src/app/src/app/app.c.
+    /// The maximum number of segments in a path that repeat an earlier segment, adjacent or not. Real paths have a few, as in
+    /// /src/app/src/app/app.c.
     /// </summary>
     private const int ReturnsMax = 6;
     private const int YearsAheadMax = 2;
@@ -79,8 +80,8 @@ internal static partial class Traps
     }
 
     /// <summary>
-    /// Whether a link steps through an endless calendar: it leads to the same page for a nearby year, which is far from the present and
-    /// further away than the referrer's.
+    /// Whether a link steps through an endless calendar: it leads to the same page for a nearby year, and that year is far from the present
+    /// and further from it than the referrer's year. An example is a link from ?year=2040 to ?year=2041.
     /// </summary>
     private static bool IsCalendar(string url, string referrer, int now)
     {
@@ -91,7 +92,8 @@ internal static partial class Traps
             : year is > 0 and < YearFirst ? -1
             : 0;
         var from = step == 0 ? 0 : YearOf(Date().Match(referrer));
-        // A number that may be an id instead of a year counts only on the step that leaves the allowed range of years.
+        // A number that may be an id instead of a year, as in /events/2041, counts only if the referrer's number is still within the
+        // allowed range of years.
         return (year - from) * step is > 0 and <= YearStepMax
             && (!date.Groups["vague"].Success || (from >= YearFirst && from <= last))
             && Digits().Replace(url, "0") == Digits().Replace(referrer, "0");

@@ -6,8 +6,8 @@ namespace Wetware.Crawler;
 
 /// <summary>
 /// A pattern for URLs. "re:" starts a regular expression, which is searched in the whole URL in linear time. Other patterns describe the
-/// path and query if they start with a slash, and otherwise the whole URL. A star matches any text. A pattern without one is a prefix.
-/// The spelling of its host and of its escapes does not matter.
+/// path and query if they start with a slash, and otherwise the whole URL. A star matches any text. A pattern without a star is a prefix.
+/// Except in a regular expression, equivalent spellings of a host or of percent-escapes match each other.
 /// </summary>
 internal sealed partial class UrlPattern
 {

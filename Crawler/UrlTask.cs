@@ -6,20 +6,21 @@ namespace Wetware.Crawler;
 /// <param name="Referrer">The page that contains the link; empty for a start URL.</param>
 public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
 {
-    /// <summary>The cache validators of an earlier result for the page; empty for none.</summary>
+    /// <summary>The cache validators (ETag and Last-Modified) from an earlier crawl's result for the page; empty for none.</summary>
     public string Validators { get; init; } = "";
 
     /// <summary>The targets of the redirects so far.</summary>
     public IReadOnlyList<CanonicalUrl> Hops { get; init; } = [];
 
     /// <summary>
-    /// The redirects of the robots.txt for <see cref="Target"/> so far. Not empty only while the last one waits for its turn at another
-    /// host.
+    /// The redirect targets so far of the request for the robots.txt of <see cref="Target"/>. The list is empty unless the task is queued
+    /// to request the last of them, when the rate limit of that URL's host allows it.
     /// </summary>
     internal IReadOnlyList<CanonicalUrl> RobotsHops { get; init; } = [];
 
     /// <summary>
-    /// Whether another task stores the result for <see cref="Target"/>, so that it is requested only to see where it leads.
+    /// Whether another task stores the result for <see cref="Target"/>, so that this task requests it only to see where it redirects, or to
+    /// read its links again.
     /// </summary>
     internal bool IsProbe { get; init; }
 
@@ -37,7 +38,9 @@ public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
     /// </summary>
     internal byte SitemapLevel { get; init; }
 
-    /// <summary>Whether the URL must be a sitemap: a robots.txt or an index lists it, or it is a start URL with such a name.</summary>
+    /// <summary>
+    /// Whether the URL must be a sitemap: a robots.txt or a sitemap index lists it, or it is a start URL with a name such as sitemap.xml.
+    /// </summary>
     internal bool IsSitemap => Depth == 0 && (Referrer.Length > 0 || SitemapLinks.HasNameOfSitemap(Url));
 
     /// <summary>The URL whose host gets the next request.</summary>

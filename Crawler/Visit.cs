@@ -5,7 +5,10 @@ namespace Wetware.Crawler;
 /// <summary>The outcome of visiting a URL and following its redirects.</summary>
 public sealed record Visit
 {
-    /// <summary>The last URL that was requested: the target of the redirects, or the URL itself.</summary>
+    /// <summary>
+    /// The URL at which the visit ended: the target of the redirects, or the URL itself. It can be a redirect's target that was not
+    /// requested, for example because it is out of scope.
+    /// </summary>
     public required CanonicalUrl FinalUrl { get; init; }
 
     /// <summary>Why there is no page, if the status does not say it.</summary>
@@ -23,7 +26,7 @@ public sealed record Visit
     /// <summary>The headers of the response.</summary>
     public ResponseHeaders Headers { get; init; } = ResponseHeaders.None;
 
-    /// <summary>Whether the body exceeded a limit, so that only its start was read.</summary>
+    /// <summary>Whether the body is incomplete: it exceeded a limit, or the server seems to have sent only a part of it.</summary>
     public bool IsCut { get; init; }
 
     /// <summary>The pause before a retry that the server asked for; 0 if it did not ask.</summary>
@@ -38,7 +41,7 @@ public sealed record Visit
     /// <summary>The duration of the visit, in milliseconds.</summary>
     public uint ElapsedMilliseconds { get; init; }
 
-    /// <summary>The result of the item processor, if the crawl has one.</summary>
+    /// <summary>The data that was extracted from the page, if the crawl has a program, selectors or a handler for that.</summary>
     public ItemExtract Extract { get; init; } = ItemExtract.None;
 
     /// <summary>Whether the server returned a page.</summary>
@@ -96,7 +99,7 @@ public sealed record Visit
     private Encodings.WebEncoding DetectEncoding() =>
         Charset.Detect(
             Body.Span,
-            // JSON is always UTF-8 (RFC 8259, section 8.1), unless a server insists on another encoding.
+            // JSON is always UTF-8 (RFC 8259, section 8.1), unless the Content-Type header names another charset.
             Crawler.ContentType.CharsetOf(ContentType) ?? (Crawler.ContentType.IsJson(MediaType) ? "utf-8" : null),
             MediaType == "text/html"
         );

@@ -9,8 +9,9 @@ namespace Wetware.Crawler;
 internal static class VisitArchive
 {
     /// <summary>
-    /// Returns the archive messages for the visit's final command, and the parts of responses that must be stored before it. Those are the
-    /// responses that are too large for one command, and all responses of any partition of the crawl but the first.
+    /// Encodes the responses of a visit as messages for the archive's queue. <c>Messages</c> go into the command that stores the visit's
+    /// result. <c>Early</c> has the parts of the responses that must be stored before that command: those that are too large for one
+    /// command, and all responses of any partition (shard) of the crawl but the first.
     /// </summary>
     public static (List<byte[]> Messages, List<List<byte[]>> Early) Of(LeasedUrl leased, Visit visit)
     {
@@ -79,7 +80,10 @@ internal static class VisitArchive
         );
     }
 
-    /// <summary>The head in the syntax of HTTP/1. Headers that do not describe the stored body are renamed, as Common Crawl does.</summary>
+    /// <summary>
+    /// The response's status line and headers in the syntax of HTTP/1. Headers that do not describe the stored body are renamed, as Common
+    /// Crawl does.
+    /// </summary>
     private static string HeadOf(Exchange exchange)
     {
         var lines = exchange.Headers.Lines.Select(line =>

@@ -6,9 +6,10 @@ namespace Wetware.Crawler;
 
 /// <summary>
 /// The state machine for one lease of a URL, from its first request to its outcome. It handles redirects, cookie walls (pages that set a
-/// cookie and send the client back), and probes of redirect targets that have their own results. The caller supplies what
-/// <see cref="State"/> asks for. A lease is a worker's permission to send a request for the URL. Invariant: it ends with a page only at its
-/// task's own URL, or at a URL whose claim (the cluster-wide right to report it) it has won. So each final URL yields one page.
+/// cookie and send the client back), and probes (requests for a redirect's target whose result another task stores). A task is a queued
+/// URL, and it "reports" a page if it stores that page's result. The caller supplies what <see cref="State"/> asks for. A lease is a
+/// worker's permission to send a request for the URL. Invariant: the state machine ends with a page only at its task's own URL, or at a URL
+/// whose claim (the cluster-wide right to report it) it has won. So each final URL yields one page.
 /// </summary>
 internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redirectsMax, UrlTask task)
 {
@@ -80,7 +81,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         State = VisitState.Done;
         if (!isWon)
         {
-            // Keep the links, because the other task may have seen the page before a cookie unlocked its content.
+            // Keep the links, because the task that has the claim may have seen the page before a cookie unlocked its content.
             EndAsDuplicate(keepsLinks: true);
         }
     }
@@ -93,7 +94,8 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     }
 
     /// <summary>
-    /// The problem of a response. A link check does not need the body, so an unwanted content type or a 202 is not a problem there.
+    /// The problem of a response. A link check (a crawl that reports broken links) does not need the body, so an unwanted content type or a
+    /// 202 is not a problem there.
     /// </summary>
     private FetchProblem ProblemOf(FetchResponse response) =>
         response.Problem is not (FetchProblem.None or FetchProblem.ContentTypeUnwanted) ? response.Problem
@@ -173,7 +175,9 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         }
     }
 
-    /// <summary>Whether the crawl has a login, and this task requests a page of its sites that is not itself a sign-in page.</summary>
+    /// <summary>
+    /// Whether the crawl has a login, and this task requests a page within the crawl's scope that is not itself a sign-in page.
+    /// </summary>
     private bool NeedsLogin() =>
         Login.IsGiven(plan.Request.Fetch)
         && !Login.IsSignIn(Progress.Url)
@@ -206,7 +210,9 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     private void End(FetchProblem problem, CanonicalUrl finalUrl) =>
         (State, Visit) = (VisitState.Done, Visit with { Problem = problem, FinalUrl = finalUrl });
 
-    /// <summary>Ends the visit because another task reports the page. Only its links are kept, if <c>keepsLinks</c> is set.</summary>
+    /// <summary>
+    /// Ends the visit because another task reports the page. The response is discarded, except for its links if <c>keepsLinks</c> is set.
+    /// </summary>
     private void EndAsDuplicate(bool keepsLinks)
     {
         var page = keepsLinks ? Read() : PageLinks.None;
@@ -231,8 +237,8 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     private PageLinks Read() => Visit.IsPage && !plan.OnlyChecks(Progress) ? PageReader.Read(Visit, plan.Reading) : PageLinks.None;
 
     /// <summary>
-    /// Whether a page is a cookie wall, whose refresh then counts as a redirect. It is one if it leads back to an earlier URL, or if it
-    /// sets a new cookie and has no link but its refresh.
+    /// Whether a page is a cookie wall, whose meta refresh or Refresh header then counts as a redirect. It is one if the refresh leads back
+    /// to an earlier URL of this visit, or if it sets a new cookie and has no link but its refresh.
     /// </summary>
     private bool IsWall(PageLinks page, bool hasNewCookie) =>
         page.Refresh is { } next

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler;
 
 /// <summary>
-/// Records why a crawl waits for a host, in a key that expires with the wait, so that every node can report it to its clients.
+/// Records why a crawl waits for a host, in a replicated key that expires with the wait, so that every node can report it to its clients.
 /// </summary>
 internal static class WaitNote
 {

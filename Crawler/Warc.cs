@@ -29,7 +29,10 @@ public static class Warc
         return record.ToArray();
     }
 
-    /// <summary>The line in a CDXJ index for a response that starts at an offset of a file. An index is sorted by its bytes.</summary>
+    /// <summary>
+    /// The line in a CDXJ index for a response that starts at an offset of a file. The caller must sort the lines of an index in ordinal
+    /// (byte) order.
+    /// </summary>
     public static string IndexLine(ArchivedResponse response, string fileName, long offset)
     {
         var fields = new JsonObject

@@ -9,17 +9,20 @@ internal static class EncodingGuess
     private const int SampleBytesMax = 2048;
 
     /// <summary>
-    /// The bytes of ASCII context that are sampled with non-ASCII characters. Latin encodings are told apart by pairs of such characters.
+    /// The most bytes of ASCII text that are sampled before a non-ASCII character. The detector needs this context, because it tells Latin
+    /// encodings apart by pairs of adjacent characters.
     /// </summary>
     private const int ContextBytesMax = 40;
 
-    /// <summary>The minimum number of non-ASCII bytes. With fewer, a guess is less reliable than the default.</summary>
+    /// <summary>
+    /// The minimum number of non-ASCII bytes. With fewer, a guess is less reliable than the default encoding, windows-1252.
+    /// </summary>
     private const int EvidenceBytesMin = 8;
 
     /// <summary>The detector's confidence, from 0 to 1, below which a guess is ignored.</summary>
     private const float ConfidenceMin = 0.3f;
 
-    /// <summary>The minimum confidence for Latin encodings. It is higher because they resemble the default.</summary>
+    /// <summary>The minimum confidence for Latin encodings. It is higher because they resemble windows-1252.</summary>
     private const float LatinConfidenceMin = 0.7f;
 
     /// <summary>Guesses the encoding of a page. Returns null if there is too little evidence.</summary>

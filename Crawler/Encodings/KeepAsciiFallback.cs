@@ -7,7 +7,8 @@ namespace Wetware.Crawler.Encodings;
 /// would swallow the quote or bracket after it, and with it the page's next link.
 /// </summary>
 /// <param name="lenient">
-/// A code page that also decodes characters by their alternative code, where an encoding has two codes for one character.
+/// A code page with .NET's default fallback, which is tried on each invalid sequence first. Where an encoding has two codes for one
+/// character, that fallback also decodes the alternative code.
 /// </param>
 internal sealed class KeepAsciiFallback(Encoding lenient) : DecoderFallback
 {

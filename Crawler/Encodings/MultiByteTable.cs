@@ -4,7 +4,7 @@ using Wetware.Crawler.Tables;
 
 namespace Wetware.Crawler.Encodings;
 
-/// <summary>Decodes Big5 or EUC-JP by the indexes of the Encoding standard. The base library lacks HKSCS and JIS X 0212.</summary>
+/// <summary>Decodes Big5 or EUC-JP by the indexes of the Encoding standard. .NET's code pages lack HKSCS and JIS X 0212.</summary>
 internal sealed class MultiByteTable
 {
     private const int TrailMin = 0x40;

@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Encodings;
 
 /// <summary>
 /// An encoding of the WHATWG Encoding standard. Single-byte encodings, Big5 and EUC-JP are decoded by the standard's tables, and the others
-/// by the code pages of the base library. Safe for concurrent use.
+/// by the code pages of .NET. Safe for concurrent use.
 /// </summary>
 public sealed class WebEncoding
 {

@@ -4,7 +4,10 @@ using Wetware.Core;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>Decides to which addresses a crawl may connect: the public ones, and those that a rule allows.</summary>
+/// <summary>
+/// Decides to which addresses a crawl may connect: the public ones, and those that a rule allows. A rule is "loopback", "private", a CIDR
+/// range, or an address with an optional port.
+/// </summary>
 internal sealed class AddressGuard
 {
     /// <summary>IANA's special-purpose ranges that are not globally reachable, multicast, and the platform address of Azure.</summary>

@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 /// <summary>Reads a body back from the archive of a crawl.</summary>
 public static class ArchivedBody
 {
-    /// <summary>The body of a response without its content codings; null if it was cut, or cannot be decoded.</summary>
+    /// <summary>The body of a response without its content codings; null if it was truncated, or cannot be decoded.</summary>
     public static async Task<ReadOnlyMemory<byte>?> ReadAsync(ArchivedResponse response, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(response);

@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>The bytes of a response, up to a limit.</summary>
 /// <param name="Bytes">The bytes.</param>
-/// <param name="IsCut">Whether the response had more bytes than these.</param>
+/// <param name="IsCut">Whether the body is incomplete: it exceeded a limit, or the server sent only a part of it.</param>
 internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 {
     /// <summary>RFC 9659: a decoder of the content coding zstd needs a window of at most 8 MiB.</summary>
@@ -52,8 +52,8 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
                 continue;
             }
 
-            // The memory budget is used up, and slow downloads may hold it for long. So spill to a temporary file, and wait only if that
-            // has no room either.
+            // The memory budget is used up, and slow downloads may hold it for long. So spill to a temporary file, and wait for memory only
+            // if the file cannot grow either.
             using var rest = new SpilledBytes(permit.Budget, permit.Account);
             isWhole = await rest.FillAsync(stream, bytesMax + 1 - count, cancellationToken).ConfigureAwait(false);
             length = Math.Max(isWhole ? 0 : length, count + rest.Count + 1);
@@ -68,7 +68,9 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
         return new Body(buffer[..Math.Min(count, bytesMax)], count > bytesMax);
     }
 
-    /// <summary>Undoes content codings, the last one first (RFC 9110, section 8.4). Returns null if the bytes do not match them.</summary>
+    /// <summary>
+    /// Undoes content codings, the last one first (RFC 9110, section 8.4). Returns null if the bytes cannot be decoded with those codings.
+    /// </summary>
     public async ValueTask<Body?> DecodeAsync(string codings, int bytesMax, BodyPermit? permit)
     {
         var names = codings.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

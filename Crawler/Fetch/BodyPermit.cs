@@ -4,12 +4,12 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// The share that one visit (the fetching and processing of a URL) has of the memory that all crawls of a node use for bodies. Only one
-/// visit at a time may decode, read and archive a large body, which takes several times its size. It gets that right after its download, so
-/// a slow server cannot hold up other visits.
+/// visit at a time may decode, parse and archive a large body, because that needs several times the body's size in memory. A visit acquires
+/// this permission only when its download has ended, so a slow server cannot hold up other visits.
 /// </summary>
 /// <param name="budget">The budget of the node.</param>
 /// <param name="stop">
-/// Cancels the wait for decoding. The request's timeout does not apply to that wait, because the server is not at fault.
+/// Cancels the wait for the permission to decode. The request's timeout does not apply to that wait, because the server is not at fault.
 /// </param>
 internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : IDisposable
 {
@@ -32,7 +32,10 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
     /// <summary>The visit, if a crawl's worker runs it; null for a fetch outside a crawl.</summary>
     public RunningVisit? Visit { get; init; }
 
-    /// <summary>Whether a buffer may grow now.</summary>
+    /// <summary>
+    /// Tries to charge further bytes of a buffer to the node's budget, without waiting. The one visit that may decode a large body always
+    /// succeeds.
+    /// </summary>
     public bool TryGrow(int bytes) => _isDecoding || budget.TryGrow(_download, bytes);
 
     /// <summary>

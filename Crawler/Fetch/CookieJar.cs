@@ -23,7 +23,7 @@ internal sealed class CookieJar
     private readonly DateTimeOffset _now;
 
     /// <param name="stored">What <see cref="Encode"/> has returned; empty for no cookies.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time, against which the expiry of cookies is checked.</param>
     public CookieJar(ReadOnlySpan<byte> stored, DateTimeOffset now)
     {
         _now = now;
@@ -61,7 +61,7 @@ internal sealed class CookieJar
         url.Path.StartsWith(path) && (path[^1] == '/' || url.Path[path.Length..] is [] or ['/', ..]);
 
     /// <summary>
-    /// Adds the cookies of a parent domain that apply to its subdomains. The jar must not be stored afterwards, because it then mixes
+    /// Adds the cookies of a parent domain that apply to its subdomains. This jar must not be stored afterwards, because it then mixes
     /// domains.
     /// </summary>
     public void Inherit(CookieJar domain) =>
@@ -77,11 +77,14 @@ internal sealed class CookieJar
     public string HeaderFor(CanonicalUrl url) =>
         string.Join("; ", _cookies.Where(one => Applies(one, url)).OrderByDescending(one => one.Path.Length).Select(one => one.Pair));
 
-    /// <summary>Applies the Set-Cookie headers of a response. Returns whether one of them adds a cookie.</summary>
+    /// <summary>
+    /// Applies the Set-Cookie headers of a response. Returns whether one of them sets a cookie whose name and path were not in the jar.
+    /// </summary>
     /// <param name="url">The URL of the response.</param>
     /// <param name="headers">Its headers.</param>
     /// <param name="domain">
-    /// The domain of this jar, which stores only its own cookies. With null, all cookies are stored for their host, as at cluster level 1.
+    /// The domain of this jar. Cookies for other domains are ignored. With null, as at cluster level 1, Domain attributes are ignored
+    /// instead, and each cookie is stored for the host that has set it.
     /// </param>
     public bool Take(CanonicalUrl url, ResponseHeaders headers, string? domain = null)
     {

@@ -4,9 +4,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// The resources that all crawls of a node share: memory for downloads, space in temporary files, the permit for a large body, and the
-/// number of visits. When the memory is used up, one download at a time may exceed it (the overdraft), so that downloads cannot deadlock.
-/// Safe for concurrent use.
+/// The resources that all crawls of a node share: memory for downloads, space in temporary files, the permit for decoding a large body, and
+/// the number of concurrent visits (a visit fetches and processes one URL). When the memory is used up, one download at a time may exceed
+/// the limit (it holds the overdraft), so that downloads cannot deadlock. Safe for concurrent use.
 /// </summary>
 internal sealed class CrawlBudget
 {
@@ -31,7 +31,7 @@ internal sealed class CrawlBudget
     /// <summary>The number of crawl partitions (subsets of a crawl's hosts) on which the node works.</summary>
     public int Partitions => Volatile.Read(ref _partitions);
 
-    /// <summary>Completes when the next visit or partition ends.</summary>
+    /// <summary>Completes the next time that a visit ends, or that the node stops working on a partition.</summary>
     public Task Freed => _freed.Next;
 
     public void AddVisits(int count) => Add(ref _visits, count);
@@ -49,7 +49,10 @@ internal sealed class CrawlBudget
         }
     }
 
-    /// <summary>Whether a download may grow now, without taking the overdraft.</summary>
+    /// <summary>
+    /// Tries to charge further bytes to a download, without waiting and without taking the overdraft. A download that already holds the
+    /// overdraft always succeeds.
+    /// </summary>
     public bool TryGrow(Download download, int bytes)
     {
         lock (_lock)

@@ -8,16 +8,16 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Works on a crawl: leases URLs, visits them, and stores the outcome. The frontier (the replicated queue of URLs) leases a URL only when
-/// the host's rate limit allows a request, so a worker does not wait for a host. When a worker dies, its leases expire and other workers
-/// visit the URLs.
+/// Works on one partition of a crawl on this node: leases URLs, visits (fetches and processes) them, and stores the outcome. A lease is a
+/// temporary, exclusive hold on a URL. The frontier (the replicated queue of URLs) leases a URL only when the host's rate limit allows a
+/// request, so a worker does not wait for a host. When a worker dies, its leases expire and other workers visit the URLs.
 /// </summary>
 internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor visitor, CrawlWorkerOptions options, ICrawlObserver observer)
 {
     private static readonly TimeSpan s_unavailable = TimeSpan.FromMilliseconds(100);
     private readonly TimeProvider _time = TimeProvider.System;
 
-    /// <summary>The reason why the cluster refused to store a visit's outcome; null while it accepts data.</summary>
+    /// <summary>The reason why the cluster refused to store a visit's outcome; null while the cluster accepts data.</summary>
     private volatile string? _refusal;
 
     /// <summary>The index of the crawl's partition (a subset of its hosts) from which this worker leases URLs.</summary>
@@ -137,8 +137,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>
-    /// Whether another visit should start while others wait for their servers: a worker is free, and some host without a running request
-    /// may get one now.
+    /// Whether another visit should start while others wait for their servers. That requires that fewer visits than the configured
+    /// parallelism are active (not waiting), and that some host without a running request may get one now.
     /// </summary>
     private async ValueTask<bool> CanLendAsync(FetchSlots slots)
     {
@@ -160,8 +160,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         {
             await caughtUp.WaitAsync(abort).ConfigureAwait(false);
 
-            // If much time has passed, as after an election or a process pause, the lease may have expired and another node may have leased
-            // the host. Extend the lease first, which fails in that case.
+            // If much time has passed, as after an election or a process pause, the lease may have expired and another node may be sending
+            // a request to the same host. Extend the lease first, which fails in that case.
             if (_time.GetElapsedTime(asked).TotalMilliseconds > options.VisibilityMilliseconds / 2)
             {
                 var extend = QueueOperation.Extend(Urls, visit.Message.Token, options.VisibilityMilliseconds);
@@ -200,8 +200,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>
-    /// Visits the URL and commits all its transactions but the one that ends the lease, while it keeps the lease alive. Returns null if one
-    /// of them failed.
+    /// Visits the URL and commits all its transactions but the one that ends the lease, and renews the lease meanwhile. Returns the
+    /// decision with that last transaction; null if an earlier one failed.
     /// </summary>
     private async ValueTask<CrawlDecision?> DecideAsync(RunningVisit visit, ulong now, Activity? span, CancellationToken abort)
     {
@@ -251,8 +251,8 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
     }
 
     /// <summary>
-    /// Stores the parts of a response in the archive ahead of the final transaction. Readers see them only if the returned operation is
-    /// committed.
+    /// Stores the parts of a response in the archive ahead of the transaction that ends the lease. Returns the operation that refers to the
+    /// parts; null if storing them failed. Readers of the archive see the parts only if that operation is committed.
     /// </summary>
     private async ValueTask<QueueOperation?> ArchiveAsync(List<byte[]> response, CancellationToken cancellationToken)
     {
@@ -274,7 +274,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
         return QueueOperation.Enqueue(plan.Archive, ArchiveCodec.Refer(offsets));
     }
 
-    /// <summary>Returns null if the command was refused.</summary>
+    /// <summary>Executes a command. Returns null if it was refused because the lease is lost, or a queue is full or removed.</summary>
     private async ValueTask<QueueReply?> CommitAsync(QueueCommand command, CancellationToken cancellationToken)
     {
         var reply = await store.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);

@@ -1,13 +1,15 @@
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>The options of a node's worker.</summary>
+/// <summary>The options of a <c>CrawlWorker</c>, which fetches the URLs of one partition of a crawl on one node.</summary>
 /// <param name="Parallelism">
-/// The number of concurrent visits. While a visit waits for a server, an additional one may start in its place.
+/// The number of concurrent visits, each of which fetches and processes one URL. While a visit waits for a server, an additional one may
+/// start in its place.
 /// </param>
 /// <param name="VisibilityMilliseconds">
-/// How long the leases of a dead node block its URLs. A worker extends its leases after each third of this time.
+/// The duration of a lease, a worker's exclusive hold on a URL. The URLs of a dead node stay blocked for up to this long. A worker extends
+/// its leases after each third of this time.
 /// </param>
-/// <param name="SocketsMax">The number of descriptors that the requests of all crawls of this node should use.</param>
+/// <param name="SocketsMax">The maximum number of sockets that the requests of all crawls of this node should use.</param>
 internal sealed record CrawlWorkerOptions(int Parallelism, uint VisibilityMilliseconds = 5000, int SocketsMax = int.MaxValue)
 {
     /// <summary>The limits on memory, temporary files and visits that all workers of the node share.</summary>

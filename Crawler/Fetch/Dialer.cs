@@ -56,7 +56,7 @@ internal sealed class Dialer(Func<IPAddress, int, bool> allows, Network network,
             found = [];
         }
 
-        // Alternate between IPv6 and IPv4, so that a family without a route does not use up the time (RFC 8305, section 4).
+        // Alternate between IPv6 and IPv4, so that a family without a route does not use up the connect timeout (RFC 8305, section 4).
         var ordered = found.GroupBy(address => address.AddressFamily).SelectMany(family => family.Index()).OrderBy(one => one.Index);
         IPAddress[] addresses =
             found.Length > 0

@@ -4,17 +4,23 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="Url">The URL.</param>
 public sealed record FetchRequest(CanonicalUrl Url)
 {
-    /// <summary>Whether the response is read as a robots.txt: of any type, and up to the limit of such files.</summary>
+    /// <summary>
+    /// Whether the response is read as a robots.txt: whatever its content type, and up to the size limit for robots.txt files.
+    /// </summary>
     public bool IsRobots { get; init; }
 
-    /// <summary>The cache validators of an earlier result. If they belong to this URL, the request is conditional.</summary>
+    /// <summary>
+    /// The cache validators (ETag and Last-Modified) from an earlier crawl's result; empty for none. If they belong to this URL, the
+    /// request is conditional.
+    /// </summary>
     public string Validators { get; init; } = "";
 
     /// <summary>The Cookie header; empty for none.</summary>
     public string Cookies { get; init; } = "";
 
     /// <summary>
-    /// Whether a robots.txt or an index lists the URL as a sitemap. If so, it is read as a sitemap, whatever its name and content type.
+    /// Whether a robots.txt or a sitemap index lists the URL as a sitemap. If so, it is read as a sitemap, whatever its name and content
+    /// type.
     /// </summary>
     internal bool IsSitemap { get; init; }
 

@@ -20,7 +20,7 @@ public sealed record FetchResponse
     /// <summary>The headers of the response.</summary>
     public ResponseHeaders Headers { get; init; } = ResponseHeaders.None;
 
-    /// <summary>Whether the body exceeded a limit, so that only its start was read.</summary>
+    /// <summary>Whether the body is incomplete: it exceeded a limit, or the server seems to have sent only a part of it.</summary>
     public bool IsCut { get; init; }
 
     /// <summary>What has caused the problem, if more is known than its kind.</summary>
@@ -46,11 +46,14 @@ public sealed record FetchResponse
     /// <summary>The request and the response, if the crawl keeps an archive and has read the body.</summary>
     internal Exchange? Exchange { get; init; }
 
-    /// <summary>The rules of a site that gave this response for its robots.txt (RFC 9309, section 2.3.1).</summary>
+    /// <summary>
+    /// Interprets this response as the answer to a request for robots.txt, and returns the site's rules (RFC 9309, section 2.3.1).
+    /// </summary>
     public RobotsRules AsRobots(FetchSettings settings) =>
         this switch
         {
-            // These problems affect the whole site. Keep them, because they tell the user more than "robots.txt is unreachable".
+            // These problems affect the whole site. Report them as they are, because they tell the user more than "robots.txt is
+            // unreachable".
             { Problem: FetchProblem.AddressForbidden or FetchProblem.TlsFailed or FetchProblem.ProxyFailed } => new RobotsRules(Problem),
             { Problem: FetchProblem.NameUnknown or FetchProblem.ConnectFailed } => new RobotsRules(Problem),
             { Problem: not FetchProblem.None } => RobotsRules.DisallowAll,

@@ -31,7 +31,7 @@ public static class FetchRules
 
     /// <summary>
     /// Returns the settings with loopback access added for each URL whose host is a loopback address or localhost, limited to that address
-    /// and port. Use it only for URLs that the operator wrote.
+    /// and port. Pass only URLs that the operator wrote, never URLs from pages or other untrusted sources.
     /// </summary>
     public static FetchSettings AllowingLoopbackOf(this FetchSettings settings, IEnumerable<string> urls)
     {
@@ -46,7 +46,8 @@ public static class FetchRules
     }
 
     /// <summary>
-    /// The URL of the robots.txt of each start site, from which the crawl finds sitemaps; empty if the settings do not ask for sitemaps.
+    /// The URL of the robots.txt for the site of each start URL, from which the crawl finds sitemaps; empty if the settings do not ask for
+    /// sitemaps.
     /// </summary>
     public static IEnumerable<string> SitemapSources(this FetchSettings settings, IEnumerable<string> seeds) =>
         seeds

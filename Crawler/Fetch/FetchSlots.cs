@@ -4,10 +4,11 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Limits the concurrent fetches of a crawl's partition on one node. A fetch that waits for a server keeps its slot, but frees its worker
-/// for another host. When all slots are taken, slow first attempts are preempted. Retries get their whole timeout, but only half of the
-/// slots. So unresponsive hosts cannot starve those that were not tried yet. Only the leasing loop of CrawlWorker uses it. A host is "due"
-/// when its rate limit allows the next request.
+/// Limits the concurrent visits (fetches of one URL each) of a crawl's partition on one node. Each visit takes a slot, and also one of the
+/// workers, whose number is the configured parallelism. A visit that waits for a server keeps its slot, but frees its worker for another
+/// host. When all slots are taken, slow first attempts are preempted: their requests time out at once. Retries get their whole timeout, but
+/// only half of the slots. So unresponsive hosts cannot starve those that were not tried yet. Only the loop of CrawlWorker that leases URLs
+/// from the queue uses this class. A host is "due" when its rate limit allows the next request.
 /// </summary>
 internal sealed class FetchSlots : IDisposable
 {
@@ -45,12 +46,12 @@ internal sealed class FetchSlots : IDisposable
     /// <summary>The number of workers that are free, including those whose visit is waiting for a server.</summary>
     public int Workers => _options.Parallelism - (IsBusy ? _visits.Count(static visit => !visit.IsWaiting) : _visits.Count);
 
-    /// <summary>The number of further visits that fit.</summary>
+    /// <summary>The number of free slots.</summary>
     public int Free => VisitsMax - _visits.Count;
 
     /// <summary>
-    /// The number of slots for this partition: what other partitions leave of the process's limit. A partition below its fair share may
-    /// exceed that limit by up to a quarter.
+    /// The number of slots for this partition: the process's limit on visits, minus the visits of other partitions. A partition below its
+    /// fair share may exceed that limit by up to a quarter.
     /// </summary>
     private int VisitsMax
     {

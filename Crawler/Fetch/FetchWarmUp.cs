@@ -4,8 +4,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches and reads a page from memory, once in a process. The runtime then compiles the HTTP client on another core, while the first
-/// crawl is still being stored. A node that never crawls does not pay for it.
+/// Fetches and reads a page from memory, once in a process. This makes the JIT compile the HTTP client on another core, while the node's
+/// first crawl is still being set up. A node that never crawls does not run this warm-up.
 /// </summary>
 internal static class FetchWarmUp
 {

@@ -10,8 +10,8 @@ internal sealed class HostCircuits(CrawlPlan plan)
     private readonly Dictionary<string, HostCircuit> _circuits = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Decides what to do with a URL. Returns a page to probe instead of it, or the reason why it fails without a request, or neither if it
-    /// may be requested.
+    /// Decides what to do with a URL. <c>Probe</c> is a page to request instead, to test whether the host is up. <c>Failure</c> is the
+    /// reason why the URL fails without a request. If both are null, the URL may be requested.
     /// </summary>
     public (CanonicalUrl? Probe, string? Failure) Decide(CanonicalUrl url, ulong now)
     {

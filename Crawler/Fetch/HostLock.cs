@@ -5,21 +5,22 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// A distributed lock on a host, for crawls that do not share a rate limit for it because they put it in different lanes (the rate-limited
-/// subqueues of a crawl's URL queue). The lock is a key that exists from before a request until the delay after it has passed. A crawl that
-/// finds the lock taken writes its name to a second key, the reservation, and is next. Both keys expire. Safe for concurrent use.
+/// A distributed lock on a web host. Crawls need it if they put the host in different lanes (the rate-limited subqueues of a crawl's URL
+/// queue), because they then share no rate limit for it. The lock is a replicated key. It is written before a request, and lasts until the
+/// crawl delay after that request has passed. A crawl that finds the lock taken writes its name to a second key, the reservation, and is
+/// next. Both keys expire. Safe for concurrent use.
 /// </summary>
 internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store, TimeProvider time)
 {
-    /// <summary>The delay of a retry after another crawl has won the race for the lock.</summary>
+    /// <summary>The delay in milliseconds before a retry, after another crawl has won the race for the lock.</summary>
     public const uint RetryMilliseconds = 100;
 
-    /// <summary>How long a reservation is kept for a crawl that is late, in milliseconds.</summary>
+    /// <summary>How long a reservation outlasts the time at which its crawl should take the lock, in milliseconds.</summary>
     public const uint GraceMilliseconds = 1000;
 
     /// <summary>
-    /// The time to live of the lock in milliseconds, in addition to the host's delay. It is renewed after each third of this time, while
-    /// its request is in progress.
+    /// The time to live of the lock in milliseconds, in addition to the host's delay. The holder renews the lock after each third of this
+    /// time, while its request is in progress.
     /// </summary>
     public const uint LifeMilliseconds = 6000;
 
@@ -32,14 +33,17 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
     private readonly byte[] _name = Encoding.UTF8.GetBytes(plan.Keys);
 
     /// <summary>
-    /// Takes the lock of a host. Returns null on success, or else the decision that gives the URL back. The crawl that is next waits for
-    /// the request in progress to end, because only then is the remaining delay known. Other crawls wait until the reservation changes.
+    /// Takes the lock of a host. Returns null on success, or else the transaction that returns the URL to the crawl's queue. The crawl that
+    /// is next waits for the request in progress to end, because only then is the remaining delay known. Other crawls wait until the
+    /// reservation changes.
     /// </summary>
     /// <param name="leased">The URL.</param>
-    /// <param name="delay">The delay of its lane.</param>
+    /// <param name="delay">The crawl delay of the URL's lane, in milliseconds.</param>
     /// <param name="now">The time of the cluster's replicated clock, in milliseconds, when the URL was leased.</param>
-    /// <param name="visit">The visit, which frees its worker while it waits; null if no worker runs it.</param>
-    /// <param name="cancellationToken">Cancels the wait for the queues.</param>
+    /// <param name="visit">
+    /// The running fetch of the URL. While it waits for the lock, its worker can fetch another URL. Null if no worker runs it.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the calls to the cluster and the wait for the lock.</param>
     public async Task<CrawlDecision?> TakeAsync(
         LeasedUrl leased,
         uint delay,
@@ -122,8 +126,8 @@ internal sealed class HostLock(CrawlPlan plan, CrawlStep step, ICrawlStore store
         QueueOperation.Put(KeyOf(leased.Task.Next, ""), _name, LifeMilliseconds + Math.Min(delay, CrawlLimits.SharedDelayMillisecondsMax));
 
     /// <summary>
-    /// Adds the release of the lock to the command that ends the lease. The lock lasts for the delay in the command's first rate limit,
-    /// which is the host's.
+    /// Adds the release of the lock to the command that ends the lease. If the command's first rate limit, which is the host's, has a delay
+    /// or a pause, the lock expires after that time, but at most after <c>SharedDelayMillisecondsMax</c>. Otherwise it is removed at once.
     /// </summary>
     private static CrawlDecision End(LeasedUrl leased, CrawlDecision decision)
     {

@@ -7,12 +7,15 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// The cluster-wide permission for one request that is made outside a crawl. It consists of expiring keys: one of the host's slots (a fixed
-/// set of keys, which limits concurrent requests) and, if the request must be exclusive, also the key of <see cref="HostLock"/>. Not safe
-/// for concurrent use.
+/// set of keys, which limits concurrent requests) and, if the request must be exclusive, also the key of <see cref="HostLock"/>, the lock
+/// that crawls take on a host too. Not safe for concurrent use.
 /// </summary>
 /// <param name="store">The replicated keys.</param>
 /// <param name="url">The URL.</param>
-/// <param name="delay">The delay of its host in milliseconds; null if it is not known. Unless it is 0, the request is exclusive.</param>
+/// <param name="delay">
+/// The crawl delay of the URL's host in milliseconds; null if it is not known. The request is exclusive if the delay is positive or
+/// unknown.
+/// </param>
 /// <param name="time">The clock.</param>
 internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? delay, TimeProvider time)
 {
@@ -22,7 +25,8 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     public const string InUseKey = "ww/crawls/turns/programs";
 
     /// <summary>
-    /// How long the lock's reservation must stay vacant before this request takes it, so that a waiting crawl gets a chance too.
+    /// How long the reservation (the key that names who gets the lock next) must stay vacant before this request takes it, so that a
+    /// waiting crawl gets a chance too.
     /// </summary>
     private const uint VacantMillisecondsMin = 3 * HostLock.RetryMilliseconds;
 
@@ -74,7 +78,9 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     public Task<T> KeepAsync<T>(Task<T> request, CancellationToken stop) =>
         HostLock.RenewAsync(request, QueueCommand.Transact(Hold(_name, HostLock.LifeMilliseconds, delay ?? 0)), store, time, stop);
 
-    /// <summary>Releases the permit. The next request can begin after <c>pause</c>, and after any Retry-After of the response.</summary>
+    /// <summary>
+    /// Releases the permit. The next request can begin after <c>pause</c> milliseconds, and after any Retry-After of the response.
+    /// </summary>
     public Task ReleaseAsync(uint pause, Visit? visit)
     {
         var rest = visit is null ? [] : CrawlStep.ShareRest(visit);
@@ -93,7 +99,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
     /// <returns>Null if the permit was taken; otherwise what to wait for before the next attempt.</returns>
     private async Task<Blocker?> TryTakeAsync(CancellationToken stop)
     {
-        // These local reads only avoid writing a hopeless transaction to the log. The transaction's own conditions decide.
+        // These local reads only avoid writing a transaction to the Raft log that is sure to fail. The transaction's own conditions decide.
         var restKey = Frontier.RestKeyOf(url);
         var rest = await store.AskAsync(QueueQuery.Get(restKey), isLinear: false).ConfigureAwait(false);
         var locks = await store.AskAsync(QueueQuery.List(_lock, default, isReserved: true), isLinear: false).ConfigureAwait(false);
@@ -155,7 +161,7 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
 
     /// <summary>
     /// The operations that write the slot's key and, for an exclusive request, the lock's key. The slot lasts for the whole pause. The lock
-    /// lasts at most for the longest time that crawls wait for each other.
+    /// lasts for only as much of the pause as one crawl may hold up another (<c>SharedDelayMillisecondsMax</c>).
     /// </summary>
     private QueueOperation[] Hold(byte[] value, uint life, uint pause)
     {
@@ -171,6 +177,6 @@ internal sealed class HostPermit(ICrawlStore store, CanonicalUrl url, uint? dela
             var status => throw new WetwareException(FailureReason.Exhausted, $"the cluster cannot store the lock of a host: {status}"),
         };
 
-    /// <summary>What a request waits for: a change of one of the keys, or the end of the time.</summary>
+    /// <summary>What a request waits for: a change of one of the keys, or the end of <c>Milliseconds</c>, whichever comes first.</summary>
     private readonly record struct Blocker(IReadOnlyList<KeyValue> Keys, ulong Milliseconds);
 }

@@ -8,8 +8,8 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// A stream between .NET's HTTP client and an HTTP/1 server. It repairs the status line and drops malformed header lines, as browsers do.
-/// It turns a close without a response into a failure, because the client would otherwise resend the request at once and ignore the crawl
-/// delay.
+/// If the server closes the connection without a response, the stream throws an exception, because the client would otherwise resend the
+/// request at once and ignore the crawl delay.
 /// </summary>
 internal sealed class Http1Stream(Stream inner) : SequentialStream(FileAccess.ReadWrite)
 {

@@ -5,7 +5,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>Sets up the base library's HTTP client for servers that cannot be trusted.</summary>
+/// <summary>Sets up .NET's HTTP client for servers that cannot be trusted.</summary>
 internal static class HttpStack
 {
     public static SocketsHttpHandler Create(FetcherOptions options, Dialer dialer, bool keepsConnections) =>
@@ -29,7 +29,7 @@ internal static class HttpStack
                 CertificateChainPolicy = Trust(options.Settings),
                 RemoteCertificateValidationCallback = new CertificateCheck(options.Settings).Accepts,
             },
-            // Other sites receive no trace headers. This also turns off the base library's own spans of requests.
+            // The crawled sites receive no trace headers. This also turns off the spans that .NET itself creates for requests.
             ActivityHeadersPropagator = null,
         };
 

@@ -2,7 +2,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>Receives a worker's events. Any thread may call it. It must return quickly and must not throw.</summary>
+/// <summary>
+/// Receives the events of a crawl's worker, which fetches URLs. Any thread may call the methods. They must return quickly and must not
+/// throw.
+/// </summary>
 internal interface ICrawlObserver
 {
     /// <summary>A URL is done, and its result is stored.</summary>
@@ -14,15 +17,17 @@ internal interface ICrawlObserver
     /// <summary>A worker's lease (its temporary hold on a URL) expired before the visit was done. Another worker visits the URL.</summary>
     void LeaseLost();
 
-    /// <summary>The queues did not answer.</summary>
+    /// <summary>A command to the cluster's replicated queues failed or got no answer.</summary>
     void QueueUnavailable(string reason);
 
-    /// <summary>The cluster has no room for what a visit has found. The URL is visited again.</summary>
+    /// <summary>
+    /// A queue or the cluster has reached a limit, so that a URL's result or links were not stored. The URL is visited again.
+    /// </summary>
     void QueueFull();
 
     /// <summary>
-    /// Reports that the worker waits because disks or memory are so full that not even a pause can be stored. The reason is null when the
-    /// worker continues.
+    /// Reports that the worker waits because disks or memory are so full that the cluster cannot even store that the crawl is paused. The
+    /// reason is null when the worker continues.
     /// </summary>
     void Stalled(string? reason);
 }

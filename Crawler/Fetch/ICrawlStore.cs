@@ -2,13 +2,13 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>The replicated state, as a worker needs it. Safe for concurrent use.</summary>
+/// <summary>The access of a crawl's workers to the cluster's replicated queues and keys. Safe for concurrent use.</summary>
 internal interface ICrawlStore : IQueueCommands
 {
     /// <summary>Answers a query: either linearizable, or from the current state of this replica.</summary>
     Task<QueueAnswer> AskAsync(QueueQuery query, bool isLinear);
 
-    /// <summary>Waits until a queue probably has a message to lease. Waiting writes nothing to the log.</summary>
+    /// <summary>Waits until a queue probably has a message to lease. Waiting writes nothing to the Raft log.</summary>
     /// <param name="queue">The queue.</param>
     /// <param name="isIdleOnly">
     /// Whether to wait only for a message in a per-host subqueue (a lane) in which no message is leased at the moment.
@@ -16,7 +16,7 @@ internal interface ICrawlStore : IQueueCommands
     /// <param name="cancellationToken">Ends the wait.</param>
     Task WhenReadyAsync(QueueId queue, bool isIdleOnly, CancellationToken cancellationToken);
 
-    /// <summary>Waits until one of the keys that a read has returned has changed or is gone. Waiting writes nothing to the log.</summary>
+    /// <summary>Waits until one of the keys has changed or was removed since it was read. Waiting writes nothing to the Raft log.</summary>
     Task WhenChangedAsync(IReadOnlyList<KeyValue> keys, CancellationToken cancellationToken);
 
     /// <summary>Reads a key, linearizably; null if it does not exist.</summary>

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Chooses the servers whose connections stay open. The base library has no limit over all servers, so a crawl of many sites would use up
-/// its node's file descriptors. A chosen server stays chosen until its connections have been idle for long enough to be closed. Safe for
-/// concurrent use.
+/// Chooses the servers whose connections stay open. .NET's HTTP client has no limit on the total number of connections, so a crawl of many
+/// sites would use up its node's file descriptors. A chosen server stays chosen until its connections have been idle for long enough to be
+/// closed. Safe for concurrent use.
 /// </summary>
 internal sealed class KeptOrigins
 {

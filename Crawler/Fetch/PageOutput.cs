@@ -1,6 +1,9 @@
 namespace Wetware.Crawler.Fetch;
 
-/// <summary>What a <see cref="PageHandler"/> has made of a page. It is stored together with the page's result, once.</summary>
+/// <summary>
+/// What a <see cref="PageHandler"/> has made of a page. It is stored together with the page's result, and only once, even if the handler
+/// runs again for the page.
+/// </summary>
 public sealed record PageOutput
 {
     /// <summary>No items and no further links.</summary>
@@ -9,6 +12,8 @@ public sealed record PageOutput
     /// <summary>The items. Each is serialized as a JSON object, with names in camel case.</summary>
     public IReadOnlyList<object> Items { get; init; } = [];
 
-    /// <summary>Further URLs to visit, absolute or relative to the page. The scope of the crawl applies.</summary>
+    /// <summary>
+    /// Further URLs to visit, absolute or relative to the page. They are visited only if they are within the scope of the crawl.
+    /// </summary>
     public IReadOnlyList<string> Links { get; init; } = [];
 }

@@ -25,8 +25,11 @@ internal sealed class PoliteFetcher(FetchSettings settings, ICrawlStore store, N
 
     private ulong Now => (ulong)time.GetElapsedTime(0).TotalMilliseconds;
 
-    /// <summary>Sends at most one request for the URL. The returned body is valid until <c>memory</c> is disposed.</summary>
-    /// <exception cref="WetwareException">The queues did not answer.</exception>
+    /// <summary>
+    /// Fetches a URL, without retries and without following redirects. It first fetches the site's robots.txt, unless that is cached. The
+    /// returned body is valid until <c>memory</c> is disposed.
+    /// </summary>
+    /// <exception cref="WetwareException">The cluster, which stores the rate limits of hosts, did not answer.</exception>
     public async Task<Visit> FetchAsync(CanonicalUrl url, BodyPermit memory, CancellationToken stop)
     {
         var site = Known(url) ?? await ReadRobotsAsync(url, stop).ConfigureAwait(false);

@@ -70,7 +70,9 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
         }
     }
 
-    /// <summary>Builds the exchange for the archive, without passwords, the user's headers and the cookies of a login.</summary>
+    /// <summary>
+    /// Builds the exchange for the archive, without passwords, the headers that the user has configured, and the cookies of a login.
+    /// </summary>
     private Exchange ExchangeOf(CanonicalUrl url, HttpResponseMessage message, FetchResponse head, Body sent)
     {
         var asked =
@@ -91,7 +93,7 @@ internal sealed class ResponseReader(FetchSettings settings, SiteAccess access, 
 
     private static async ValueTask<Body?> UnpackAsync(FetchResponse head, Body sent, bool mayBePacked, int most, BodyPermit? permit = null)
     {
-        // The base library undoes only the transfer coding "chunked" (RFC 9112, section 7).
+        // .NET's HTTP client undoes only the transfer coding "chunked" (RFC 9112, section 7).
         var transfer = head.Headers.Joined("Transfer-Encoding").Replace("chunked", "", StringComparison.OrdinalIgnoreCase);
         var decoded = await sent.DecodeAsync($"{head.Headers.Joined("Content-Encoding")},{transfer}", most, permit).ConfigureAwait(false);
         return mayBePacked && decoded is { IsGzip: true } file

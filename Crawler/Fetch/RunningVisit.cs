@@ -6,7 +6,7 @@ namespace Wetware.Crawler.Fetch;
 /// A visit in progress (the fetching and processing of one URL), as its worker sees it. The visit reports when it waits for a server, and
 /// the worker can abort that wait.
 /// </summary>
-/// <param name="message">Its lease.</param>
+/// <param name="message">The queue message with the URL, which the worker has leased.</param>
 /// <param name="started">The timestamp of its start.</param>
 /// <param name="bodies">Limits how many of the worker's visits hold a whole body.</param>
 /// <param name="lend">Called when the visit begins to wait, so that its worker can start another one.</param>
@@ -23,7 +23,8 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
     public Task Task { get; set; } = Task.CompletedTask;
 
     /// <summary>
-    /// Whether the visit must give its URL back, because retries already make up their allowed share of the concurrent visits.
+    /// Whether the visit must return its URL to the queue without a request, because retries already make up their allowed share of the
+    /// concurrent visits.
     /// </summary>
     public bool IsDeferred { get; init; }
 
@@ -65,12 +66,12 @@ internal sealed class RunningVisit(LeasedMessage message, long started, Semaphor
     }
 
     /// <summary>
-    /// Waits until a key that another visit holds has changed or expired, and frees its worker meanwhile. The wait lasts at most one lock
-    /// renewal interval, and a worker that needs the slot can end it.
+    /// Waits until a replicated key that another visit holds as a lock has changed or expired. Meanwhile, this visit's worker can run
+    /// another visit. The wait lasts at most <c>HostLock.RenewMilliseconds</c>, and <c>Preempt</c> ends it early.
     /// </summary>
     /// <param name="store">The store that contains the key.</param>
     /// <param name="held">The key, which expires after <paramref name="now"/>.</param>
-    /// <param name="now">The replicated clock.</param>
+    /// <param name="now">The time of the cluster's replicated clock, in milliseconds.</param>
     /// <param name="time">Times the wait.</param>
     /// <param name="stop">Cancels the call.</param>
     public async Task WaitForChangeAsync(ICrawlStore store, KeyValue held, ulong now, TimeProvider time, CancellationToken stop)

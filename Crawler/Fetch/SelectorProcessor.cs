@@ -5,14 +5,15 @@ using Wetware.Crawler.Scraping;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Applies the selectors of a crawl to each page in HTML or JSON, with a timeout. A failure affects only its page. Safe for concurrent use.
+/// Applies a crawl's CSS selectors and JSONPaths to each HTML or JSON page, with a timeout. A failure affects only its page. Safe for
+/// concurrent use.
 /// </summary>
 internal sealed class SelectorProcessor(Scraper scraper, TimeSpan timeout, TimeProvider time) : IItemProcessor, IDisposable
 {
     /// <summary>The prefix of the error for a page whose extraction timed out. It may succeed on a node with less load.</summary>
     public const string TooSlow = "extraction took longer than";
 
-    /// <summary>The error of a page that may succeed with more free memory.</summary>
+    /// <summary>The error for a page whose extraction ran out of memory. It may succeed on a node with more free memory.</summary>
     public const string OutOfMemory = "extraction ran out of memory";
 
     public const string BodyCut = "the body is cut, so its items could be wrong";

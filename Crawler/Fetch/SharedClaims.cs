@@ -9,13 +9,13 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// Decides across all nodes which task (a queued URL) stores the result for a URL that the frontier (the crawl's URL queue) cannot
-/// deduplicate by itself: the target of redirects, or a sitemap. Such a URL has a claim, a key that names the task that owns it. Safe for
-/// concurrent use.
+/// deduplicate by itself: the target of redirects, or a sitemap. Such a URL has a claim, a replicated key that names the task that owns the
+/// URL. The owner reports the URL, which means that it stores the URL's result. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// A page that is only linked needs no key. So a redirect first writes a tentative claim, then asks the frontier, and confirms the claim
-/// only if the frontier does not have the URL. A task that enters the frontier later finds the claim: it yields to a confirmed one, and
-/// takes over a tentative one.
+/// A page that is reached only by links has no claim, so the absence of a claim does not show that a URL is free. A redirected task
+/// therefore first writes a tentative claim, then asks the frontier, and confirms the claim only if the frontier does not have the URL. If
+/// a link adds the URL to the frontier later, that new task finds the claim: it yields to a confirmed one, and takes over a tentative one.
 /// </remarks>
 internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
 {
@@ -37,7 +37,10 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
         Sitemap = 3,
     }
 
-    /// <summary>Checks whether the crawl has any claim. Call it once for each batch of leases, before their requests.</summary>
+    /// <summary>
+    /// Checks whether the crawl has any claim. Call it once for each batch of URLs that is taken from the frontier, before they are
+    /// requested.
+    /// </summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async Task CatchUpAsync()
     {

@@ -6,13 +6,14 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// Fetches with the cookies of a crawl. The cookies of each host or domain are stored under a replicated key, so that all nodes send the
-/// same ones. A response's cookies are stored before its links. Safe for concurrent use.
+/// same ones. A response's cookies are stored before its links are queued, so the requests for those links carry them. Safe for concurrent
+/// use.
 /// </summary>
 internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher fetcher, TimeProvider time) : IFetcher
 {
     /// <summary>
-    /// The maximum number of attempts to store a cookie while other responses from its host change the same key. Then the cookie is
-    /// dropped.
+    /// The maximum number of attempts to store a cookie while other responses from its host change the same key. After the last attempt,
+    /// the cookie is dropped.
     /// </summary>
     private const int AttemptsMax = 16;
 
@@ -28,7 +29,10 @@ internal sealed class SharedCookies(CrawlPlan plan, ICrawlStore store, IFetcher 
     /// </summary>
     private bool HasDomains => plan.Request.Level >= Protocol.FeatureLevel.CrawlOptions;
 
-    /// <summary>Checks whether the crawl has any cookie. Call it once for each batch of leases, before their requests.</summary>
+    /// <summary>
+    /// Checks whether the crawl has any cookie. Call it once for each batch of URLs that is taken from the crawl's queue, before they are
+    /// requested.
+    /// </summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public async Task CatchUpAsync()
     {

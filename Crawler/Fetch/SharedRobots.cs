@@ -6,14 +6,15 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Fetches each robots.txt once for the whole cluster. The first worker that needs the file claims it, fetches it in place of the URL that
-/// it has leased, and stores it under a key. Safe for concurrent use.
+/// Fetches each robots.txt once for the whole cluster. A worker may send a request only while it holds a lease on a queued URL. The first
+/// worker that needs the file takes a lock on it (the claim), uses its lease to fetch the file instead of the URL, and stores the file
+/// under a replicated key. Safe for concurrent use.
 /// </summary>
 internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore store, IFetcher fetcher, TimeProvider time)
 {
     /// <summary>
-    /// The most attempts for the robots.txt of a host that cannot be reached at all. It is lower than usual, so that a mistyped start URL
-    /// fails in seconds.
+    /// The most attempts for the robots.txt of a host that cannot be reached at all. It is lower than the limit for other URLs, so that a
+    /// mistyped start URL fails in seconds.
     /// </summary>
     private const uint UnreachedAttemptsMax = 4;
     private const int SiteBytes = 200;
@@ -27,8 +28,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     private const string More = "/more";
 
     /// <summary>
-    /// How long a host is paused, in milliseconds, while its robots.txt redirects to another host and waits for its turn there. After that,
-    /// the next URL of the first host requests the file too.
+    /// How long a host is paused, in milliseconds, when its robots.txt redirects, and the request for the redirect's target must wait for
+    /// that target's rate limit. If the file has not arrived after this time, the next URL of the paused host starts to fetch it too.
     /// </summary>
     private const uint AwayMilliseconds = 1000;
     private readonly ConcurrentDictionary<string, SiteRules> _sites = new(StringComparer.Ordinal);
@@ -40,7 +41,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     public RobotsRules? Peek(CanonicalUrl url) => _sites.GetValueOrDefault(url.Origin)?.Rules;
 
     /// <summary>
-    /// If the URL's host has sent any crawl a Retry-After that has not passed, returns the decision that ends the lease; otherwise null.
+    /// If the URL's host has sent any crawl a Retry-After that has not passed, returns the decision (the transaction) that ends the lease
+    /// without a request; otherwise null.
     /// </summary>
     public async Task<CrawlDecision?> FindRestAsync(LeasedUrl leased, ulong now, CancellationToken cancellationToken)
     {
@@ -61,9 +63,12 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
             : step.Yield(leased, new LaneRateLimit(leased.Lane, 0, 0, rest), WaitNote.Put(plan, leased, visit, rest));
     }
 
-    /// <summary>Returns the robots.txt rules for a URL, or else the decision that ends its lease.</summary>
+    /// <summary>
+    /// Returns the robots.txt rules for a URL. If the URL cannot be requested in this lease, for example because the lease was used to
+    /// fetch robots.txt, returns the decision that ends the lease instead.
+    /// </summary>
     /// <param name="leased">The URL.</param>
-    /// <param name="now">The replicated clock at the start of the lease.</param>
+    /// <param name="now">The time of the cluster's replicated clock at the start of the lease, in milliseconds.</param>
     /// <param name="permit">The permit that is charged for the file's memory.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
@@ -118,8 +123,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     }
 
     /// <summary>
-    /// Waits for the worker that is fetching the robots.txt, and gives the URL back. If that worker has already finished, the URL is
-    /// retried after a short delay.
+    /// Waits for the worker that is fetching the robots.txt, and returns the URL to the queue. If that worker has already finished, the URL
+    /// is retried after a short delay.
     /// </summary>
     private async Task<CrawlDecision> YieldToClaimAsync(LeasedUrl leased, ulong now, RunningVisit? visit, CancellationToken stop)
     {
@@ -163,8 +168,8 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
 
     private CrawlDecision Conclude(LeasedUrl leased, Visit visit, RobotsFile? old, ulong now, QueueOperation[] more)
     {
-        // In a link check, a status that the user accepts counts as 404 here: a host that answers every request with that status has no
-        // robots.txt.
+        // In a crawl that checks links, an error status that the user has listed as accepted counts as 404 here: a host that answers every
+        // request with that status has no robots.txt.
         var verdict = new FetchResponse
         {
             Problem = visit.Problem,
@@ -276,7 +281,10 @@ internal sealed class SharedRobots(CrawlPlan plan, CrawlStep step, ICrawlStore s
     /// Fetches a robots.txt and follows its redirects. After too many redirects, or an invalid one, the site counts as having no file (RFC
     /// 9309, section 2.3.1.2).
     /// </summary>
-    /// <returns>The last response, or null if the last hop needs a lease of its own.</returns>
+    /// <returns>
+    /// The last response, and the redirect targets so far. The response is null if the last target has not been requested, because it needs
+    /// a lease of its own.
+    /// </returns>
     private async Task<(Visit? Visit, List<CanonicalUrl> Hops)> FetchAsync(
         LeasedUrl leased,
         BodyPermit permit,

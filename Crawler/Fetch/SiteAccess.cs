@@ -49,7 +49,7 @@ internal sealed class SiteAccess(FetchSettings settings)
     public static string? HostOf(string text) =>
         !text.AsSpan().ContainsAny("*@/") && text.LastIndexOf(':') <= text.LastIndexOf(']') ? SiteOf("http://" + text)?.Host : null;
 
-    /// <summary>The header for the user and password in a URL; null if it has none.</summary>
+    /// <summary>The Basic authentication header for the user and password in a URL; null if it has none.</summary>
     public static SiteHeader? CredentialsIn(string text) =>
         text.Contains('@', StringComparison.Ordinal)
         && CanonicalUrl.TryParse(text, out var url)
@@ -59,7 +59,10 @@ internal sealed class SiteAccess(FetchSettings settings)
 
     public IEnumerable<SiteHeader> HeadersFor(CanonicalUrl url) => _headers[url.Origin].Where(static one => !IsCookie(one.Name));
 
-    /// <summary>The Cookie header: what the sites have set, and the given cookies that they have not replaced or deleted.</summary>
+    /// <summary>
+    /// The Cookie header for a URL: the cookies that sites have set (<c>learned</c>), and those of the crawl's owner that no site has
+    /// replaced or deleted.
+    /// </summary>
     public string CookiesFor(CanonicalUrl url, string learned, CookieJar? jar = null)
     {
         if (!settings.HasSecrets)

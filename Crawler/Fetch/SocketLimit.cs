@@ -4,16 +4,17 @@ using Wetware.Core;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Keeps the connections of all crawls from using up the process's file descriptors, which would abort it. A request waits before its
-/// timeout starts, because its server is not at fault. The system gives a new socket the lowest free descriptor number, which shows how
-/// many are in use. Safe for concurrent use.
+/// Keeps the connections of all crawls from using up the process's file descriptors, which would abort the process. A request waits for a
+/// free descriptor before its timeout starts, because its server is not at fault for that wait. The system gives a new socket the lowest
+/// free descriptor number, which shows how many are in use. Safe for concurrent use.
 /// </summary>
 /// <param name="descriptorsMax">The number of open descriptors at which a new request waits.</param>
 /// <param name="waits">Called whenever a request begins or continues to wait.</param>
 internal sealed class SocketLimit(int descriptorsMax, Action waits)
 {
     /// <summary>
-    /// This many requests never wait, so that crawls continue even if the rest of the process has used up the descriptors.
+    /// A request never waits while fewer than this many are in progress, so that crawls continue even if the rest of the process has used
+    /// up the descriptors.
     /// </summary>
     public const int RequestsMin = 4;
 

@@ -3,9 +3,9 @@ using Microsoft.Win32.SafeHandles;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
-/// Spills the rest of a download to a temporary file when there is no memory for it. Its file has no name, so it cannot outlive the
-/// process. Invariant: the first <c>_stored</c> bytes are in the file and are charged to the node's budget for temporary files, and the
-/// others are in <c>_chunk</c>.
+/// Spills the rest of a download to a temporary file when there is no memory for it. The file is deleted as soon as it is open, so it
+/// cannot outlive the process. Invariant: the first <c>_stored</c> bytes are in the file and are charged to the node's budget for temporary
+/// files, and the others are in <c>_chunk</c>.
 /// </summary>
 internal sealed class SpilledBytes(CrawlBudget budget, uint account) : IDisposable
 {
@@ -39,7 +39,7 @@ internal sealed class SpilledBytes(CrawlBudget budget, uint account) : IDisposab
         return true;
     }
 
-    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <exception cref="IOException">The temporary file cannot be read.</exception>
     public void CopyTo(Span<byte> target)
     {
         for (var at = 0; at < _stored; )

@@ -38,19 +38,20 @@ internal sealed class Visitor
     public CrawlStep Step { get; }
 
     /// <summary>
-    /// Returns the milliseconds since another crawl last ran that groups hosts into different lanes (rate-limited subqueues), and so does
-    /// not share their rate limits with this crawl.
+    /// Returns the milliseconds since this node last saw requests that do not share this crawl's rate limits for hosts: 0 while such a
+    /// crawl runs, and infinity if there were none. Those requests come from crawls that group hosts into different lanes (rate-limited
+    /// subqueues), and from WebAssembly programs.
     /// </summary>
     public Func<double> SinceOtherLanes { get; init; } = static () => double.PositiveInfinity;
 
     /// <summary>
-    /// Checks whether other nodes have stored cookies, or claims (keys that say which task reports the target of a redirect). Call it once
-    /// for each batch of leases, before their visits.
+    /// Checks whether other nodes have stored cookies, or claims (keys that say which queued URL stores the result for the target of a
+    /// redirect). Call it once for each batch of leases, before their visits.
     /// </summary>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public Task CatchUpAsync() => Task.WhenAll(_cookies.CatchUpAsync(), _claims.CatchUpAsync());
 
-    /// <summary>Called when a result is stored.</summary>
+    /// <summary>Called when a result is stored. If redirects led to the page, remembers their target.</summary>
     public void Learn(PageItem item)
     {
         var isReached = item.Outcome == PageOutcome.Page || item.Error == PageReport.Explain(FetchProblem.RedirectKnown);
@@ -70,8 +71,8 @@ internal sealed class Visitor
     }
 
     /// <summary>
-    /// Gives a URL back, to be retried after some seconds. If this node does not have its robots.txt yet, the other URLs of its host wait
-    /// too.
+    /// Returns a URL to the queue, to be retried after some seconds. If this node does not have the host's robots.txt yet, the other URLs
+    /// of that host wait too.
     /// </summary>
     public CrawlDecision PutOff(LeasedUrl leased) =>
         _robots.Peek(leased.Task.Target) is null
@@ -82,9 +83,9 @@ internal sealed class Visitor
                 )
             );
 
-    /// <summary>Visits a URL, and returns the decision that ends its lease.</summary>
+    /// <summary>Visits a URL, and returns the decision: the transaction that ends its lease, for the caller to commit.</summary>
     /// <param name="leased">The URL.</param>
-    /// <param name="now">The replicated clock at the start of the lease.</param>
+    /// <param name="now">The time of the cluster's replicated clock at the start of the lease, in milliseconds.</param>
     /// <param name="permit">The permit that is charged for the body's memory.</param>
     /// <param name="cancellationToken">Cancels the visit.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
@@ -156,8 +157,8 @@ internal sealed class Visitor
     }
 
     /// <summary>
-    /// Uses the lease to probe a page that has worked before, to see whether the host is down. The URL itself is given back for a later
-    /// lease.
+    /// Uses the lease to probe a page that has worked before, to see whether the host is down. The URL itself returns to the queue for a
+    /// later lease.
     /// </summary>
     private async Task<CrawlDecision> ProbeAsync(
         LeasedUrl leased,
@@ -275,8 +276,9 @@ internal sealed class Visitor
     }
 
     /// <summary>
-    /// Reads the links of a page. Returns null if they would fill several commands and another visit holds the permit for a large body. So
-    /// many links take as much memory as a large body, and must not be kept in memory during the wait for that permit.
+    /// Reads the links of a page. Links that fill several replicated commands take as much memory as a large body, so they need the node's
+    /// single permit for a large body. If another visit holds that permit, returns null, so that the links are not kept in memory while the
+    /// caller waits for it.
     /// </summary>
     private PageLinks? TryRead(UrlTask task, Visit visit, BodyPermit permit)
     {

@@ -12,7 +12,9 @@ internal static class WarcReader
 
     private const int ChunkBytes = 64 << 10;
 
-    /// <summary>The URLs with a successful response or a revisit record, each with its body if that is whole and in HTML.</summary>
+    /// <summary>
+    /// The URLs with a successful response or a revisit record, each with its body if that is HTML and can be decoded completely.
+    /// </summary>
     /// <param name="records">The records, not compressed.</param>
     /// <param name="stop">Cancels the reading.</param>
     /// <exception cref="InvalidDataException">The file is not a WARC file.</exception>

@@ -25,7 +25,7 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
     /// <summary>A namespace prefix, with its colon, that is removed from tag names.</summary>
     public ReadOnlySpan<char> Prefix { get; init; }
 
-    /// <summary>The last start tag that was found.</summary>
+    /// <summary>The start tag that was found most recently.</summary>
     public HtmlTag Tag { get; private set; }
 
     /// <summary>Whether the tag belongs to SVG or MathML.</summary>
@@ -58,7 +58,7 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
         return false;
     }
 
-    /// <summary>The decoded text between the last tag and the next one.</summary>
+    /// <summary>The decoded text between <c>Tag</c> and the next tag.</summary>
     public readonly string Text()
     {
         if (markup != Markup.Xml)
@@ -82,7 +82,7 @@ internal ref struct HtmlScanner(ReadOnlySpan<char> text, Markup markup)
         }
     }
 
-    /// <summary>The start of the visible text of the link that the last tag opens, without the tags inside it.</summary>
+    /// <summary>The start of the visible text of the link that <c>Tag</c> opens, without the tags inside it.</summary>
     public readonly string Label()
     {
         var (label, isInTag) = (new StringBuilder(), false);

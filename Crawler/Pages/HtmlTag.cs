@@ -35,7 +35,9 @@ internal readonly ref struct HtmlTag
 
     public ReadOnlySpan<char> Name { get; }
 
-    /// <summary>The characters from the name to the closing bracket; 0 if the text ends inside the tag.</summary>
+    /// <summary>
+    /// The number of characters from the start of the name up to and including the closing bracket; 0 if the text ends inside the tag.
+    /// </summary>
     public int Length { get; }
 
     public bool ClosesItself { get; }

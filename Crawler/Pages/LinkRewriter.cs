@@ -7,10 +7,11 @@ using Wetware.Crawler.Urls;
 namespace Wetware.Crawler.Pages;
 
 /// <summary>
-/// Points the references of a page or a style sheet at local copies, and makes the others absolute. The rest of the text stays as it is.
+/// Points the references of a page or a style sheet at local copies, and makes references without a local copy absolute. The rest of the
+/// text stays as it is.
 /// </summary>
 /// <param name="url">The URL of the text.</param>
-/// <param name="encoding">Its encoding, which applies to queries.</param>
+/// <param name="encoding">The encoding of the text, in which the queries of its URLs are percent-encoded.</param>
 /// <param name="locate">Returns the reference to the copy of a URL; null if it has none.</param>
 internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<CanonicalUrl, string?> locate)
 {
@@ -77,7 +78,7 @@ internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<
 
     private static bool IsImage(HtmlTag tag) => tag.Is("img") || tag.Is("source");
 
-    /// <summary>The first of the attributes for lazy loading that an image has; null if it has none.</summary>
+    /// <summary>The name of the first of the given lazy-loading attributes that an image has; null if it has none.</summary>
     private static string? LazyOf(HtmlTag tag, ImmutableArray<string> names)
     {
         foreach (var name in IsImage(tag) ? names : [])
@@ -91,7 +92,10 @@ internal sealed class LinkRewriter(CanonicalUrl url, WebEncoding encoding, Func<
         return null;
     }
 
-    /// <summary>Adds the real attribute to a lazy-loaded image, because the script that would set it may not run from disk.</summary>
+    /// <summary>
+    /// Adds the src or srcset attribute to a lazy-loaded image, because the script that would set it might not run in a page that is opened
+    /// from disk.
+    /// </summary>
     private void AddEager(HtmlTag tag, string name, ImmutableArray<string> lazy, string html, List<(int, int, string)> edits)
     {
         if (

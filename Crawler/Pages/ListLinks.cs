@@ -10,9 +10,11 @@ internal static class ListLinks
 
     /// <summary>Reads XML if its root is that of a sitemap or feed. Returns whether it is.</summary>
     /// <param name="xml">The text.</param>
-    /// <param name="page">Takes the links.</param>
-    /// <param name="preambleMax">The tags that may precede the root, such as the warnings of a script.</param>
-    /// <param name="isComplete">Whether the root is closed.</param>
+    /// <param name="page">Receives the links.</param>
+    /// <param name="preambleMax">
+    /// The most tags that may precede the root, such as those in warnings that a server's script has printed.
+    /// </param>
+    /// <param name="isComplete">Whether the root element is closed, so that the document is not truncated.</param>
     public static bool TryReadXml(ReadOnlySpan<char> xml, PageDraft page, int preambleMax, out bool isComplete)
     {
         // Drop the text after the last tag, so that half a URL in a truncated document is not taken for a link.
@@ -49,7 +51,10 @@ internal static class ListLinks
         return true;
     }
 
-    /// <summary>Reads a text if it is a sitemap: most lines besides comments are absolute URLs. Returns whether it is.</summary>
+    /// <summary>
+    /// Reads the links of a plain-text sitemap, and returns whether the text is one. It is one if most lines, not counting comments and
+    /// blank lines, are absolute URLs.
+    /// </summary>
     public static bool ReadText(ReadOnlySpan<char> text, PageDraft page)
     {
         var majority = 0;

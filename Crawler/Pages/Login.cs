@@ -48,7 +48,7 @@ internal static partial class Login
     )]
     private static partial Regex CredentialName { get; }
 
-    /// <summary>Whether a crawl has a cookie, or a header whose name says that it is a credential.</summary>
+    /// <summary>Whether the user has given the crawl a login: any cookie, or a header whose name suggests a credential.</summary>
     public static bool IsGiven(FetchSettings settings) =>
         settings.GivenCookies.Count > 0 || settings.Headers.Any(static one => CredentialName.IsMatch(one.Name));
 
@@ -75,7 +75,8 @@ internal static partial class Login
     /// </summary>
     /// <param name="html">The page.</param>
     /// <param name="isRedirected">
-    /// Whether a redirect has led to the page. If not, the test of its title is stricter: a whole part of the title must ask to sign in.
+    /// Whether a redirect has led to the page. If not, the test of its title is stricter: a whole part of the title must ask to sign in, as
+    /// in "Log in | Example".
     /// </param>
     public static bool IsSignInPage(ReadOnlySpan<char> html, bool isRedirected)
     {

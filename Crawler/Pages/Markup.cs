@@ -9,6 +9,6 @@ internal enum Markup
     /// <summary>XML: no element contains raw text, and CDATA sections hide tags.</summary>
     Xml,
 
-    /// <summary>The search for a charset: only comments and attribute values hide tags.</summary>
+    /// <summary>The prescan of HTML for a charset declaration: only comments and attribute values hide tags.</summary>
     Prescan,
 }

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Crawler.Pages;
 
 /// <summary>
-/// The part of tree construction that changes what a tag means, in constant space: foreign content (WHATWG HTML, section 13.2.6.5) and
-/// templates.
+/// Tracks, in constant space, the state of HTML's tree construction that changes what a tag means: foreign content (WHATWG HTML, section
+/// 13.2.6.5) and templates.
 /// </summary>
 internal struct Nesting
 {
@@ -23,7 +23,8 @@ internal struct Nesting
     ).Split(' ');
 
     /// <summary>
-    /// A stack of the open elements from Borders, four bits each, as indexes from 1. The innermost is in the lowest bits.
+    /// A stack of the open elements from Borders, each stored in four bits as its index in Borders plus one. The innermost is in the lowest
+    /// bits.
     /// </summary>
     private ulong _levels;
     private int _templates;

@@ -16,7 +16,8 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     private readonly HashSet<CanonicalUrl> _signOuts = [];
 
     /// <summary>
-    /// Caches resolved references that have a fragment, by their text before it. A manual or an index has hundreds of them for each target.
+    /// Caches resolved references that have a fragment, by their text before it. A manual or an index can have hundreds of references that
+    /// differ only in their fragments.
     /// </summary>
     private readonly Dictionary<string, CanonicalUrl> _resolved = new(StringComparer.Ordinal);
     private HashSet<CanonicalUrl>? _assets;
@@ -88,8 +89,8 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
             return;
         }
 
-        // Charge each reference by its resolved length, so that short references to a long base URL cannot multiply the page's cost. The
-        // charge is at least the length of the page's own URL, which is stored with each link.
+        // Count each reference against the limit on the total length by its resolved length, so that short references to a long base URL
+        // cannot multiply the page's cost. The charge is at least the length of the page's own URL, which is stored with each link.
         var link = _room > 0 ? LinkOf(reference) : null;
         var cost = link?.Text.Length ?? (Base.Path.Length + (Base.Query?.Length ?? 0));
         _room = Math.Max(_room - Math.Max(cost, url.Text.Length), 0);
@@ -119,7 +120,8 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     }
 
     /// <summary>
-    /// Handles a link whose label says that it signs out. Its target is excluded even if other links of the page lead there.
+    /// Handles a link whose label says that it signs out. Its target is not followed, because that would end the crawl's login. This
+    /// applies even if other links of the page lead there.
     /// </summary>
     public void AddSignOut(string? reference)
     {
@@ -204,7 +206,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
         };
     }
 
-    /// <summary>Resolves a reference, and counts it if it is invalid.</summary>
+    /// <summary>Resolves a reference to an http or https URL; null if it is not one. Invalid references are counted.</summary>
     private CanonicalUrl? LinkOf(string reference)
     {
         var stem = reference.AsSpan(0, reference.Length <= Limits.ReferenceCharactersMax ? reference.AsSpan().IndexOf('#') + 1 : 0);

@@ -20,7 +20,7 @@ internal sealed class ArticleBlocks
     /// </summary>
     private readonly int[] _foundBefore;
 
-    /// <summary>For each text node, the number of all characters before it.</summary>
+    /// <summary>For each text node, the total number of characters before it.</summary>
     private readonly int[] _lengthBefore;
 
     public ArticleBlocks(PageTree tree, HashSet<int> found)
@@ -62,7 +62,7 @@ internal sealed class ArticleBlocks
     public bool IsMajor(int element) => 5 * FoundIn(element) >= 2 * FoundIn(0);
 
     /// <summary>
-    /// The text nodes and elements to omit: those outside the kept blocks. An image within the article is kept, although its caption is
+    /// The text nodes and elements to omit: those outside the kept blocks. An image within the article is kept, even if its caption is
     /// omitted.
     /// </summary>
     public HashSet<INode> Omitted()
@@ -94,7 +94,9 @@ internal sealed class ArticleBlocks
         return omitted;
     }
 
-    /// <summary>Whether an element is inside the parent of the block that contains a text node.</summary>
+    /// <summary>
+    /// Whether an element is near a text node: inside the parent of the text's block element. Both are given by their indexes.
+    /// </summary>
     private bool IsBeside(int element, int text) =>
         _tree[_contexts[_tree.Texts[text].Parent].Block].Parent is >= 0 and var parent && element > parent && element < _tree[parent].End;
 
@@ -103,8 +105,9 @@ internal sealed class ArticleBlocks
     private int LengthOf(int element) => _lengthBefore[_tree[element].TextEnd] - _lengthBefore[_tree[element].FirstText];
 
     /// <summary>
-    /// Computes each element's context from its markup. A class name is ignored if the elements that have it contain much of the article:
-    /// it then describes the layout, as in "with-sidebar", or the site puts it on every paragraph.
+    /// Computes each element's context: what its own markup and that of its ancestors suggest about its role. A class name is ignored if
+    /// the elements that have it contain much of the article: it then describes the layout, as in "with-sidebar", or the site puts it on
+    /// every paragraph.
     /// </summary>
     private void ReadContexts()
     {
@@ -157,7 +160,9 @@ internal sealed class ArticleBlocks
         _tree[index].Element.LocalName == "pre"
         || (_tree[index].Element is IHtmlTableElement table && TableGrid.IsData(table) && (isMinor || table.Rows.Length > 3));
 
-    /// <summary>Whether an element is an image with a short text.</summary>
+    /// <summary>
+    /// Whether an element is a media container with an image or a video, and with a text that is short enough to be its caption.
+    /// </summary>
     private bool IsCaptioned(int index, string names)
     {
         if (LengthOf(index) is 0 or > CaptionCharactersMax || !ArticleMarkup.IsMedia(_tree[index].Element, names))

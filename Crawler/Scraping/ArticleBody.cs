@@ -3,9 +3,9 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Chooses the blocks of an article. It starts with those that Readability (Mozilla's algorithm for finding an article) has found, and
-/// removes those whose markup, links or wording suggest boilerplate. It adds what Readability tends to miss: further parts of the text,
-/// code, tables, notes, the title and the lead paragraph.
+/// Chooses the blocks (paragraphs, headings, list entries and the like) that make up an article. It starts with those that Readability
+/// (Mozilla's algorithm for finding an article) has found, and removes those whose markup, links or wording suggest boilerplate. It adds
+/// what Readability tends to miss: further parts of the text, code, tables, notes, the title and the lead paragraph.
 /// </summary>
 internal sealed class ArticleBody
 {
@@ -23,10 +23,15 @@ internal sealed class ArticleBody
     /// </summary>
     private const int EntryCharactersMin = 30;
 
-    /// <summary>The maximum number of blocks between a heading and its text. With more, the heading belongs to something else.</summary>
+    /// <summary>
+    /// The maximum number of blocks between a heading and the text that it introduces. With more, the heading belongs to something else.
+    /// </summary>
     private const int HeadBlocksMax = 60;
 
-    /// <summary>A block is near the article's paragraphs if their container is within this many levels of ancestors.</summary>
+    /// <summary>
+    /// A block counts as near the article's paragraphs if an element that holds some of them is within this many levels, counting upwards
+    /// from the block's own element.
+    /// </summary>
     private const int NearLevelsMax = 4;
 
     private readonly PageTree _tree;
@@ -37,7 +42,7 @@ internal sealed class ArticleBody
 
     private IEnumerable<TextBlock> Kept => _blocks.Where(static one => one.IsKept);
 
-    /// <summary>Marks the blocks that stay, and returns whether they have running text.</summary>
+    /// <summary>Sets <c>IsKept</c> on the blocks of the article, and returns whether any of them is running text.</summary>
     /// <param name="tree">The page.</param>
     /// <param name="page">Its blocks.</param>
     /// <param name="isStrict">
@@ -138,8 +143,8 @@ internal sealed class ArticleBody
     }
 
     /// <summary>
-    /// Adds the long paragraphs after the title if they have more than twice as much text as the kept blocks, which were then only an
-    /// introduction.
+    /// Adds the long paragraphs after the title if they have more than twice as much text as the kept blocks, because the kept blocks are
+    /// then only an introduction.
     /// </summary>
     private void AddOutweighing(int title)
     {
@@ -182,7 +187,8 @@ internal sealed class ArticleBody
     }
 
     /// <summary>
-    /// The index of the heading that the page's title repeats, or else of the last h1 before the text; -1 if there is none.
+    /// The block index of the article's title: the heading whose text occurs in the page's title element or og:title, or else the last h1
+    /// before the running text; -1 if there is none.
     /// </summary>
     private int FindTitle()
     {
@@ -216,7 +222,9 @@ internal sealed class ArticleBody
     private bool IsPlainParagraph(TextBlock block) =>
         block is { Element: { LocalName: "p", Attributes.Length: 0 }, Linked: 0, Aside: 0 } && _page.IsMajor(_tree[block.Owner].Parent);
 
-    /// <summary>Drops what precedes the title, and the short lines before the text: its section, author and date.</summary>
+    /// <summary>
+    /// Drops what precedes the title, and the short lines before the running text, which name the site's section, the author and the date.
+    /// </summary>
     private void TrimStart(int title)
     {
         foreach (var (i, block) in _blocks.Index().Where(static one => one.Item.IsKept))
@@ -240,7 +248,7 @@ internal sealed class ArticleBody
         }
     }
 
-    /// <summary>Drops the short lines and calls to action after the text, up to a quarter of the text's length.</summary>
+    /// <summary>Drops the short lines and calls to action at the end of the article, but at most a quarter of its characters.</summary>
     private void TrimEnd(bool keepsNotes)
     {
         var room = Kept.Sum(static one => one.Length) / 4;

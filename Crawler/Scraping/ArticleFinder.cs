@@ -6,8 +6,9 @@ using SmartReader;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Asks SmartReader, a port of Mozilla's Readability, which texts of a page belong to its article. The library rebuilds the document that
-/// it reads. So it gets a copy without URLs, in which the text nodes are tagged with their indexes in the original.
+/// Asks SmartReader, a port of Mozilla's Readability, which texts of a page belong to its article. SmartReader rebuilds the document that
+/// it reads, so its result does not contain the original nodes. It therefore gets a copy without URLs, in which the text nodes are tagged
+/// with their indexes in the original.
 /// </summary>
 internal sealed class ArticleFinder
 {

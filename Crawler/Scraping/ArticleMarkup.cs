@@ -3,7 +3,7 @@ using AngleSharp.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>The names and phrases by which sites mark what surrounds the text of an article.</summary>
+/// <summary>Recognizes the boilerplate around an article's text by its class names, ids and phrases.</summary>
 internal static partial class ArticleMarkup
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
@@ -92,7 +92,9 @@ internal static partial class ArticleMarkup
         && RivalName.IsMatch($"{element.Id} {element.ClassName}")
         && element.QuerySelector("h1, main") is null;
 
-    /// <summary>Whether a short text in an element describes an image.</summary>
+    /// <summary>
+    /// Whether an element's tag, class or id marks it as a container for an image or a video. A short text in it is then a caption.
+    /// </summary>
     public static bool IsMedia(IElement element, string names) => element.LocalName == "figure" || MediaName.IsMatch(names);
 
     public static bool IsLabel(string text) => Label.IsMatch(text);
@@ -128,7 +130,10 @@ internal static partial class ArticleMarkup
     [GeneratedRegex("(?<=[a-z])(?=[A-Z])", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex CamelCase { get; }
 
-    /// <summary>Classes that name the topic, a state or the layout of an element, and not what it is.</summary>
+    /// <summary>
+    /// Matches classes that name an element's topic, state or layout instead of its role, such as "tag-cookies" or "has-sidebar". They are
+    /// ignored.
+    /// </summary>
     [GeneratedRegex(@"(?<!\S)(tag|category|has|with|no(?!-print)|is|field--label)-\S*|(?<!\S)[^\s:\[]*[:\[]\S*", Options, Timeout.Infinite)]
     private static partial Regex Neutral { get; }
 }

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Decides which attributes the selectors may read. The parser drops the others, which would take much of a tree's memory. Safe for
-/// concurrent use.
+/// Decides which HTML attributes a crawl's CSS selectors might need. The parser drops the others, which would take much of a tree's memory.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed partial class AttributeFilter(string selectors, bool takesText)
 {
@@ -23,7 +23,9 @@ internal sealed partial class AttributeFilter(string selectors, bool takesText)
     )]
     private static partial Regex Indirect { get; }
 
-    /// <summary>Returns null if the selectors may need every attribute.</summary>
+    /// <summary>
+    /// Creates the filter for a set of selectors. Returns null if they might need any attribute, so that none can be dropped.
+    /// </summary>
     public static AttributeFilter? For(IEnumerable<string> selectors, bool takesText) =>
         string.Join(' ', selectors) is var all && Indirect.IsMatch(all) ? null : new(all, takesText);
 

@@ -3,7 +3,8 @@ using System.Text;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Writes blocks of lines within quotes and list items, with bounded output. A container without content produces no output.
+/// Writes blocks of lines, up to a size limit. Each line gets the prefixes of its open containers, which are block quotes and list items. A
+/// container without content produces no output.
 /// </summary>
 internal sealed class BlockWriter
 {

@@ -30,7 +30,7 @@ internal static partial class CodeText
         && (element.LocalName == "td" || element.TextContent.Any(char.IsAsciiDigit))
         && (element.Ancestors<IElement>().Any(static one => one.LocalName is "pre" or "code") || IsCode(element.NextElementSibling));
 
-    /// <summary>Whether a table only puts numbers beside the lines of code.</summary>
+    /// <summary>Whether a table is a code listing, which uses its first cell for line numbers.</summary>
     public static bool IsListing(IElement table) => table.QuerySelector("td") is { } first && IsLineNumber(first);
 
     public static string Of(IElement element, PageTree tree)

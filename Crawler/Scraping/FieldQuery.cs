@@ -18,12 +18,12 @@ internal sealed partial class FieldQuery
     private readonly JsonPath? _start;
 
     /// <summary>
-    /// Whether the query ends with a path to at most one value, such as <c>$.tags</c>. If that value is an array, it stands for its
-    /// entries.
+    /// Whether the query ends with a path to at most one value, such as <c>$.tags</c>. If that value is an array and the caller wants a
+    /// list, the array's entries are returned instead.
     /// </summary>
     private bool _isSingular;
 
-    /// <exception cref="FormatException">It is invalid.</exception>
+    /// <exception cref="FormatException">The query is invalid.</exception>
     public FieldQuery(string text)
     {
         if (text.Length > ScrapeLimits.SelectorCharactersMax)
@@ -82,7 +82,7 @@ internal sealed partial class FieldQuery
     /// <summary>The values in the order of the page. JSON nulls are skipped.</summary>
     /// <param name="page">The page.</param>
     /// <param name="scope">The element or JSON value from which the query starts.</param>
-    /// <param name="isList">Whether the caller takes all values.</param>
+    /// <param name="isList">Whether the caller wants a list of all values, instead of only the first.</param>
     public IEnumerable<JsonNode> Values(PageData page, ItemScope scope, bool isList)
     {
         var values =
@@ -93,7 +93,10 @@ internal sealed partial class FieldQuery
         return isList && _isSingular ? values.SelectMany(static one => one is JsonArray list ? list.OfType<JsonNode>() : [one]) : values;
     }
 
-    /// <summary>Whether a value has the members that the path starts with, even if they are empty or null.</summary>
+    /// <summary>
+    /// Whether a JSON value contains the path's leading members, such as <c>data.items</c> for <c>$.data.items[*]</c>, even if their value
+    /// is empty or null.
+    /// </summary>
     public bool HasStart(JsonNode? root) => _start is null || _start.Evaluate(root).Matches.Count > 0;
 
     private static int EndOfSource(string text) =>

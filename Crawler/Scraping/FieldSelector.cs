@@ -34,13 +34,15 @@ internal sealed class FieldSelector
     /// <summary>Whether the selector only selects elements, without a suffix such as <c>::text</c> or <c>::attr(name)</c>.</summary>
     public bool IsPlain => Array.TrueForAll(_choices, static one => one.Take == Take.Words);
 
-    /// <summary>Whether it takes the text of an element as a browser shows it.</summary>
+    /// <summary>Whether any selector of the list has no suffix, and so extracts an element's text as a browser shows it.</summary>
     public bool TakesWords => Array.Exists(_choices, static one => one.Take == Take.Words);
 
     /// <summary>The indexes of the matching elements within the element <c>scope</c>, which can itself match.</summary>
     public IEnumerable<int> Elements(PageTree tree, int scope) => Matches(tree, scope).Select(static match => match.Element);
 
-    /// <summary>The values within an element, each once, in the order of the document.</summary>
+    /// <summary>
+    /// The extracted values within the element <c>scope</c>, in document order. A node that several selectors match gives its value once.
+    /// </summary>
     public IEnumerable<string> Values(PageTree tree, int scope) =>
         Matches(tree, scope).Select(match => ValueOf(match, tree)).OfType<string>();
 

@@ -8,7 +8,10 @@ namespace Wetware.Crawler.Scraping;
 /// </summary>
 internal static class Formulas
 {
-    /// <summary>The formula that an element represents; null if the element is not a formula.</summary>
+    /// <summary>
+    /// The formula that an element represents, and whether its text is TeX source instead of plain text; null if the element is not a
+    /// formula.
+    /// </summary>
     public static (string Text, bool IsTex)? Of(IElement element, PageTree tree)
     {
         if (element.LocalName == "script")

@@ -11,7 +11,7 @@ internal static class HiddenContent
     /// <summary>The longest text of a noscript element, in characters, that can count as a mere notice to enable scripts.</summary>
     private const int NoticeCharactersMax = 400;
 
-    /// <summary>Whether a page can have parts for <see cref="PlaceStreamed"/>.</summary>
+    /// <summary>A quick test of whether a page might use React's streamed rendering, and so need <see cref="PlaceStreamed"/>.</summary>
     public static bool MayBeStreamed(ReadOnlySpan<char> html) => html.Contains("<template id=", StringComparison.Ordinal);
 
     /// <summary>

@@ -25,7 +25,7 @@ internal static class ImageSource
             ? alt
             : null;
 
-    /// <summary>Whether a font draws the text of an element as an icon.</summary>
+    /// <summary>Whether an element's text is the name of an icon, which an icon font such as Material Icons draws as a symbol.</summary>
     public static bool IsNamedIcon(IElement element) =>
         element.ClassName is { } names
         && (names.Contains("material-icons", StringComparison.Ordinal) || names.Contains("material-symbols", StringComparison.Ordinal));

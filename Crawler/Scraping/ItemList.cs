@@ -5,7 +5,9 @@ using System.Text.Json.Nodes;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>The items of one page as JSON, within the limits of their number and size.</summary>
+/// <summary>
+/// Collects the items (the extracted records) of one page as JSON, and enforces the limits on their number and total size.
+/// </summary>
 internal sealed class ItemList
 {
     /// <summary>Items are stored with minimal JSON escaping. Code that shows them in HTML or a terminal must escape them itself.</summary>

@@ -7,7 +7,8 @@ namespace Wetware.Crawler.Scraping;
 internal static class JsonText
 {
     /// <summary>
-    /// Limits the depth, because a value must still fit inside an item, which readers parse with the default limit of 64 levels.
+    /// Limits the depth, because a value gets nested inside an extracted item, and clients parse items with System.Text.Json's default
+    /// limit of 64 levels.
     /// </summary>
     private static readonly JsonDocumentOptions s_options = new() { MaxDepth = ScrapeLimits.JsonDepthMax };
 
@@ -29,7 +30,10 @@ internal static class JsonText
         }
     }
 
-    /// <summary>The values in a script or an attribute, which may be <see cref="SloppyJson"/>; null if it has none.</summary>
+    /// <summary>
+    /// The JSON values in the text of a script or an attribute. Invalid JSON is repaired with <see cref="SloppyJson"/>. Returns null if the
+    /// text is not JSON even then.
+    /// </summary>
     /// <exception cref="InvalidDataException">It has too many values.</exception>
     public static List<JsonNode>? Embedded(string text)
     {

@@ -61,7 +61,7 @@ internal sealed class KatexLayout(IDocument document, PageTree tree)
             return;
         }
 
-        // Treat a name as one text even if it has child elements: KaTeX puts the g of "log" into an element of its own.
+        // Treat a function name as one text even if it has child elements: KaTeX puts the g of "log" into an element of its own.
         if (element.ChildElementCount == 0 || element.FirstChild is IText { Data: [>= 'a' and <= 'z', ..] })
         {
             if (element.TextContent.Trim('\u200B') is [var first, ..] text)

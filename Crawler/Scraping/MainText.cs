@@ -2,13 +2,19 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>The main content of a page as text or Markdown. Finding it may change the document, so evaluate the selectors first.</summary>
+/// <summary>
+/// The main content of a page as text or Markdown. If the page shows almost no text, hidden content is considered too. That is revealed in
+/// a copy, so the given document does not change.
+/// </summary>
 internal sealed class MainText
 {
     /// <summary>The most characters of visible text that may be only a placeholder for hidden content.</summary>
     private const int TinyCharactersMax = 300;
 
-    /// <summary>Hidden content replaces such a placeholder if it has at least this many more characters.</summary>
+    /// <summary>
+    /// Hidden content replaces such a placeholder if the text with it is at least twice as long as the placeholder, plus this many
+    /// characters.
+    /// </summary>
     private const int HiddenCharactersMin = 100;
 
     private readonly PageTree _tree;

@@ -12,7 +12,7 @@ internal static partial class MarkdownSyntax
     /// </summary>
     private const string Boundaries = " \n.,;:!?()\"'/-";
 
-    /// <summary>The styles in the order in which they nest.</summary>
+    /// <summary>The styles in the order in which they nest, from the outermost to the innermost.</summary>
     private enum Layer
     {
         Link,
@@ -71,8 +71,8 @@ internal static partial class MarkdownSyntax
         };
 
     /// <summary>
-    /// Renders runs of text that share all styles outside <c>layer</c>. <c>before</c> and <c>after</c> are the adjacent characters, which
-    /// decide whether Markdown delimiters would work.
+    /// Renders runs of text that have the same styles in all layers before <c>layer</c>. <c>before</c> and <c>after</c> are the adjacent
+    /// characters, which decide whether Markdown delimiters would work.
     /// </summary>
     private static string Render(ReadOnlySpan<TextRun> runs, Layer layer, bool isCell, char before, char after)
     {

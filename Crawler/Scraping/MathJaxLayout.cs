@@ -10,7 +10,7 @@ namespace Wetware.Crawler.Scraping;
 /// </summary>
 internal sealed class MathJaxLayout(IDocument document, PageTree tree)
 {
-    /// <summary>The mathematical italic A. The other capitals and the small letters follow it.</summary>
+    /// <summary>The code point of the mathematical italic A. Those of the other capitals and of the small letters follow it.</summary>
     private const int ItalicA = 0x1D434;
 
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";

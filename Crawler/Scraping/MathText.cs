@@ -13,7 +13,7 @@ internal sealed class MathText(PageTree tree)
 
     public static string Of(IElement math, PageTree tree) => new MathText(tree).Write(math).Trim();
 
-    /// <summary>Puts a text in parentheses, unless it is a number, a name, or already in one pair of brackets.</summary>
+    /// <summary>Puts a text in parentheses, unless it is a number, a single character, or already in one pair of parentheses.</summary>
     private static string Group(string text) => IsTerm(text) ? text : $"({text})";
 
     private static bool IsTerm(string text) =>

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>The source from which the fields of one page are selected: its HTML tree, or its JSON. Not safe for concurrent use.</summary>
-/// <param name="tree">The page; null for a response in JSON.</param>
-/// <param name="stop">Ends the work.</param>
+/// <param name="tree">The parsed HTML; null for a JSON response.</param>
+/// <param name="stop">Cancels the extraction, for example at its timeout.</param>
 internal sealed class PageData(PageTree? tree, CancellationToken stop)
 {
     private readonly Dictionary<string, List<JsonNode>?> _parsed = new(StringComparer.Ordinal);
@@ -25,7 +25,10 @@ internal sealed class PageData(PageTree? tree, CancellationToken stop)
             select entry,
         ];
 
-    /// <summary>Several fields often read the same script, so each text is parsed once.</summary>
+    /// <summary>
+    /// Parses a text as JSON, and returns its values; empty if it is invalid. The result is cached, because several fields often read the
+    /// same script.
+    /// </summary>
     public List<JsonNode> Parse(string text)
     {
         if (!_parsed.TryGetValue(text, out var values))
@@ -37,6 +40,6 @@ internal sealed class PageData(PageTree? tree, CancellationToken stop)
         return values ?? [];
     }
 
-    /// <exception cref="OperationCanceledException">The time for the page is over.</exception>
+    /// <exception cref="OperationCanceledException">The extraction has timed out or was cancelled.</exception>
     public void CheckTime() => stop.ThrowIfCancellationRequested();
 }

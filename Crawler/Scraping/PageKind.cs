@@ -15,8 +15,8 @@ internal static partial class PageKind
     private const int ManualSignsMin = 3;
 
     /// <summary>
-    /// A page counts as a list if more than this share of its content is links, or more than this share of its article is teasers for other
-    /// pages.
+    /// A page counts as a list if more than this share of its content is links, or if more than this share of the text that was detected as
+    /// its article is teasers for other pages.
     /// </summary>
     private const double ListShareMin = 0.6;
 
@@ -69,7 +69,7 @@ internal static partial class PageKind
     /// <param name="tree">The page.</param>
     /// <param name="wide">Everything that may be the page's content.</param>
     /// <param name="isStrict">Whether an unclear page counts as an article.</param>
-    /// <param name="isDeclared">Whether the page says that it is an article.</param>
+    /// <param name="isDeclared">Receives whether the page's metadata declares it an article.</param>
     public static bool IsArticle(PageTree tree, WideContent wide, bool isStrict, out bool isDeclared)
     {
         isDeclared = false;

@@ -8,7 +8,7 @@ namespace Wetware.Crawler.Scraping;
 
 /// <summary>Parses one page as a browser without scripts would, within limits, and only as far as it is needed.</summary>
 /// <param name="html">The page, which must not change while its document is in use.</param>
-/// <param name="stop">Ends the work.</param>
+/// <param name="stop">Cancels the parsing.</param>
 internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken stop)
 {
     /// <summary>These tags can change elements or links that precede them, so parsing cannot stop early if one follows.</summary>
@@ -30,8 +30,8 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
     public AttributeFilter? Attributes { get; init; }
 
     /// <summary>
-    /// Returns whether the part parsed so far is enough to stop; null to parse the whole page. It is called only when the rest of the page
-    /// can do nothing but append to the document.
+    /// Returns whether the part parsed so far is enough to stop; null to parse the whole page. It is called only when further parsing
+    /// cannot rearrange the elements parsed so far.
     /// </summary>
     public Func<IDocument, bool>? IsEnough { get; init; }
 
@@ -68,9 +68,9 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
     }
 
     /// <summary>
-    /// Whether further parsing can only append to the document. It cannot be assumed while a table or a formatting element is open: a table
-    /// moves stray content before itself, and the end tag of a formatting element moves the blocks in it (WHATWG HTML, "foster parenting"
-    /// and "adoption agency algorithm").
+    /// Whether further parsing can only append to the document. That is not certain while a table or a formatting element is open: a table
+    /// moves stray content before itself, and the end tag of a formatting element, such as b, can move the blocks inside that element
+    /// (WHATWG HTML, "foster parenting" and "adoption agency algorithm").
     /// </summary>
     private static bool OnlyAppends(IDocument document)
     {

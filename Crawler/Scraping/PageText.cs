@@ -29,7 +29,9 @@ internal sealed class PageText
 
     private PageText(PageTree tree, MainContent? content, bool isMarkdown) => (_tree, _content, _isMarkdown) = (tree, content, isMarkdown);
 
-    /// <summary>What separates blocks.</summary>
+    /// <summary>
+    /// What separates blocks in the output. Headings and table cells must stay on one line, so they cannot contain paragraphs.
+    /// </summary>
     private enum Flow
     {
         Paragraphs,
@@ -384,7 +386,9 @@ internal sealed class PageText
         }
     }
 
-    /// <summary>The content of a field or a table cell. If it has no text, the labels of its icons.</summary>
+    /// <summary>
+    /// The text of a table cell, or of an element that a selector has matched. If it has no text, the labels of its icons.
+    /// </summary>
     private string CellOf(IElement element, Flow flow)
     {
         if (LineOf(element, flow) is { Length: > 0 } line)
@@ -396,7 +400,7 @@ internal sealed class PageText
         return _isMarkdown ? MarkdownSyntax.Inline(_paragraph.Take(), isCell: true) : TakePlain();
     }
 
-    /// <summary>The content of a field, a heading or a cell.</summary>
+    /// <summary>The content of an element on one output line, as a heading, a table cell or a selector's match needs it.</summary>
     private string LineOf(IElement element, Flow flow)
     {
         _flow = flow;
@@ -433,7 +437,8 @@ internal sealed class PageText
     }
 
     /// <summary>
-    /// Resolves a reference to an http, https or mailto URL. Returns null for others, such as javascript:, which are written as plain text.
+    /// Resolves a reference to an http, https or mailto URL. Returns null for other schemes, such as javascript:. Such a link is written as
+    /// its text alone.
     /// </summary>
     private string? Target(string? reference) =>
         _tree.Resolve(reference) is { } url && url.Split(':', 2)[0] is "http" or "https" or "mailto" ? url : null;

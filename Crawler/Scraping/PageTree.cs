@@ -4,7 +4,7 @@ using Wetware.Crawler.Urls;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Numbers the elements of a document in document order, so that an element's descendants directly follow it. One thread uses it.
+/// Numbers the elements of a document in document order, so that an element's descendants directly follow it. Not safe for concurrent use.
 /// </summary>
 internal sealed class PageTree
 {
@@ -27,7 +27,7 @@ internal sealed class PageTree
 
     public CanonicalUrl Url => _url;
 
-    /// <summary>The text nodes in the order of the document, with the numbers of their elements.</summary>
+    /// <summary>The text nodes in the order of the document, each with the number of its parent element.</summary>
     public IReadOnlyList<(IText Node, int Parent)> Texts => _texts;
 
     private WebUrl? Base =>
@@ -41,7 +41,7 @@ internal sealed class PageTree
     /// <summary>Builds a new tree for the same document, after the document has been changed.</summary>
     public PageTree Renumber() => new(_places[0].Element, _url, _stop);
 
-    /// <summary>A tree whose changes do not affect this one.</summary>
+    /// <summary>A tree over a deep copy of the document, so that changes to it do not affect this one.</summary>
     public PageTree Copy() => new((IElement)_places[0].Element.Clone(deep: true), _url, _stop);
 
     public IEnumerable<IElement> Named(string name) => _places.Select(static place => place.Element).Where(one => one.LocalName == name);
@@ -58,7 +58,7 @@ internal sealed class PageTree
     public string? Resolve(string? reference) =>
         reference is { Length: <= Limits.ReferenceCharactersMax } ? UrlParser.Parse(reference, Base)?.ToString() : null;
 
-    /// <exception cref="OperationCanceledException">The time for the page is over.</exception>
+    /// <exception cref="OperationCanceledException">The extraction has timed out or was cancelled.</exception>
     public void CheckTime() => _stop.ThrowIfCancellationRequested();
 
     private void Add(IElement element, int parent, int depth)

@@ -47,7 +47,7 @@ internal sealed class Paragraph
         Add(text, style);
     }
 
-    /// <summary>Adds a text with its white space.</summary>
+    /// <summary>Adds a text without collapsing its white space.</summary>
     public void Add(ReadOnlySpan<char> text, in TextStyle style)
     {
         if (!text.IsEmpty)

@@ -3,12 +3,15 @@ using System.Text.RegularExpressions;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// The classes and ids that a selector needs in order to match. A plain text search for them can show that a page lacks an optional field,
-/// without parsing the whole page. Safe for concurrent use.
+/// The classes and ids that a selector needs in order to match. A plain text search for them can show that the selector matches nothing in
+/// a page, without parsing the whole page. Safe for concurrent use.
 /// </summary>
 internal sealed partial class RequiredNames(string selectors)
 {
-    /// <summary>The names of each selector of the list. Those in brackets, as in :not(.a), are not required.</summary>
+    /// <summary>
+    /// For each of the comma-separated selectors, the classes and ids that it requires. Those in brackets, as in :not(.a), are not
+    /// required.
+    /// </summary>
     private readonly string[][] _choices = [.. SelectorText.Split(selectors, ",").Select(static one => NamesOf(one.Text))];
 
     /// <summary>The character references for ASCII letters, digits, "-" and "_", with which a page can spell a name differently.</summary>

@@ -1,6 +1,9 @@
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>The limits of extraction. A page beyond one of them gets an error in place of its items.</summary>
+/// <summary>
+/// The limits on extracting items (records of data) from a page. Unless a limit says otherwise, a page that exceeds it gets an error in
+/// place of its items.
+/// </summary>
 internal static class ScrapeLimits
 {
     /// <summary>
@@ -35,7 +38,8 @@ internal static class ScrapeLimits
     public const int FieldsMax = 128;
 
     /// <summary>
-    /// The maximum length in characters of a selector, which bound the recursion of its parser. Crawls with longer ones are refused.
+    /// The maximum length in characters of a selector, which bounds the recursion of the selector parser. Crawls with longer ones are
+    /// refused.
     /// </summary>
     public const int SelectorCharactersMax = 1024;
 
@@ -52,8 +56,8 @@ internal static class ScrapeLimits
     public const int ArticleCharactersPerCost = 100;
 
     /// <summary>
-    /// The number of pairs of siblings that count as one unit of <c>ArticleCostMax</c>. They cost time because the library finds the next
-    /// sibling by a linear search.
+    /// The number of pairs of siblings that count as one unit of <c>ArticleCostMax</c>. They cost time because SmartReader, the library
+    /// that finds the article, locates the next sibling by a linear search.
     /// </summary>
     public const int ArticleSiblingPairsPerCost = 100;
 

@@ -5,7 +5,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// Extracts the items of a page in HTML or JSON. No code outside this folder uses the HTML library. Safe for concurrent use.
+/// Extracts items (records with the fields that the user has defined) from an HTML or JSON page. No code outside this folder uses the HTML
+/// library, AngleSharp. Safe for concurrent use.
 /// </summary>
 internal sealed class Scraper
 {
@@ -19,7 +20,8 @@ internal sealed class Scraper
     private readonly AttributeFilter? _attributes;
 
     /// <summary>
-    /// Whether parsing can stop early: the page has one item, and each field is the first match of a CSS selector that does not look ahead.
+    /// Whether parsing can stop early: the page has one item, and each field is the first match of a CSS selector that does not depend on
+    /// later markup, as :last-child would.
     /// </summary>
     private readonly bool _takesFirstMatches;
 
@@ -60,7 +62,7 @@ internal sealed class Scraper
                 );
     }
 
-    /// <summary>Whether a response in JSON gives items.</summary>
+    /// <summary>Whether items can be extracted from JSON responses, because the queries start with a JSONPath.</summary>
     public bool ReadsJson { get; }
 
     /// <summary>The items of a page in HTML, or why it has none.</summary>
@@ -69,7 +71,8 @@ internal sealed class Scraper
     {
         try
         {
-            // In a page that React has streamed, the end replaces placeholders in the start. So such a page is parsed completely.
+            // In a page that React has streamed, content at the end of the page replaces placeholders near its start. So such a page is
+            // parsed completely.
             var isStreamed = HiddenContent.MayBeStreamed(html.Span);
             using var document = new PageParser(html, stop)
             {
@@ -162,7 +165,10 @@ internal sealed class Scraper
         : _each.IsSelector ? _each.Selector!.Elements(page.Tree!, 0).Select(static element => new ItemScope(element, null))
         : _each.Values(page, whole, isList: true).Select(static value => new ItemScope(0, value));
 
-    /// <summary>Reads the requested parts of a page, such as its text or metadata. Without a tree, each part is null.</summary>
+    /// <summary>
+    /// Reads the requested parts of a page, such as its text or metadata. Without a tree, each part is null. Also returns the number of
+    /// JSON-LD scripts that are not valid JSON.
+    /// </summary>
     private (List<(string Name, JsonNode? Value)> Parts, int Broken) ReadParts(PageTree? tree)
     {
         var (parts, broken) = (new List<(string, JsonNode?)>(), 0);

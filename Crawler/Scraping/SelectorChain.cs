@@ -5,7 +5,7 @@ using AngleSharp.Dom;
 namespace Wetware.Crawler.Scraping;
 
 /// <summary>
-/// A CSS selector without commas. The library matches its compound selectors. The combinators between them are applied from left to right
+/// A CSS selector without commas. AngleSharp matches its compound selectors. The combinators between them are applied from left to right
 /// with one pass each, because backtracking over ancestors can take time that is a high power of the page's depth. Safe for concurrent use.
 /// </summary>
 internal sealed class SelectorChain
@@ -13,8 +13,11 @@ internal sealed class SelectorChain
     private readonly List<(char Combinator, ISelector? Compound)> _steps = [];
     private readonly bool _countsSiblings;
 
-    /// <param name="text">The selector. Without a first compound, or with ":scope", it starts at the element in which it searches.</param>
-    /// <exception cref="FormatException">It is invalid.</exception>
+    /// <param name="text">
+    /// The selector. If it is empty, or begins with a combinator or ":scope", its first step matches only the element in which the search
+    /// starts.
+    /// </param>
+    /// <exception cref="FormatException">The selector is invalid.</exception>
     public SelectorChain(string text)
     {
         _countsSiblings = CountsSiblings(text);

@@ -3,7 +3,10 @@ using AngleSharp.Html.Dom;
 
 namespace Wetware.Crawler.Scraping;
 
-/// <summary>Lays out the cells of a table in a grid of columns. The further positions that a spanning cell covers stay empty.</summary>
+/// <summary>
+/// Lays out the cells of a table in a grid of columns. A cell that spans several rows or columns is put in its first position, and the
+/// others stay empty.
+/// </summary>
 internal static class TableGrid
 {
     /// <summary>The limit of colspan in WHATWG HTML.</summary>

@@ -17,7 +17,10 @@ internal sealed class TextBlock(int owner, IElement element, bool isUnit)
     private int _doubted;
     private int _foreign;
 
-    /// <summary>The index, in document order, of the innermost block element that contains the block.</summary>
+    /// <summary>
+    /// The index, in document order, of the innermost block-level element that contains the text; for code or a data table, of that whole
+    /// element.
+    /// </summary>
     public int Owner => owner;
 
     public IElement Element => element;
@@ -28,7 +31,8 @@ internal sealed class TextBlock(int owner, IElement element, bool isUnit)
     public string Text => field ??= _text.ToString().Trim();
 
     /// <summary>
-    /// The length in characters. A Chinese, Japanese or Korean character counts as three, because it carries as much information.
+    /// The length in characters. A Chinese, Japanese or Korean character counts as three, because it carries about as much information as
+    /// three letters.
     /// </summary>
     public int Length { get; private set; }
 

@@ -9,7 +9,7 @@ internal readonly record struct TextContext
     /// <summary>The index of the outermost code block or data table, which is kept or dropped as a whole; 0 for none.</summary>
     public int Unit { get; init; }
 
-    /// <summary>Whether a browser does not show it.</summary>
+    /// <summary>Whether a browser does not show the text.</summary>
     public bool IsHidden { get; init; }
 
     public bool IsLinked { get; init; }
@@ -23,12 +23,12 @@ internal readonly record struct TextContext
     /// </summary>
     public bool IsForeign { get; init; }
 
-    /// <summary>Whether it describes an image of the article.</summary>
+    /// <summary>Whether the text describes an image of the article.</summary>
     public bool IsCaption { get; init; }
 
-    /// <summary>Whether it is in italics or small print.</summary>
+    /// <summary>Whether the text is in italics or small print.</summary>
     public bool IsAside { get; init; }
 
-    /// <summary>Whether it is in a footnote or the like.</summary>
+    /// <summary>Whether the text is in a footnote or the like.</summary>
     public bool IsNote { get; init; }
 }

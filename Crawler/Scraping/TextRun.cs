@@ -8,6 +8,6 @@ internal sealed record TextRun(string Text, TextStyle Style)
     /// <summary>Whether the text is the source of a formula in TeX.</summary>
     public bool IsTex { get; init; }
 
-    /// <summary>The URL of an image, which the text describes; null for text.</summary>
+    /// <summary>If the run is an image, its URL, and <c>Text</c> is then its alt text; otherwise null.</summary>
     public string? Image { get; init; }
 }

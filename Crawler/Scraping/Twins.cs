@@ -9,7 +9,7 @@ namespace Wetware.Crawler.Scraping;
 /// </summary>
 internal static partial class Twins
 {
-    /// <summary>The most nodes of an element that can be a twin. Larger elements are not compared, so that the cost stays linear.</summary>
+    /// <summary>The most descendant nodes that a twin can have. Larger elements are not compared, so that the cost stays linear.</summary>
     private const int NodesMax = 48;
 
     [GeneratedRegex(
@@ -95,7 +95,7 @@ internal static partial class Twins
             );
     }
 
-    /// <summary>Whether an element takes the place of another on a narrow screen, as "Jan" does that of "January".</summary>
+    /// <summary>Whether an element takes the place of another on a narrow screen, as "Jan" replaces "January".</summary>
     private static bool IsNarrowTwin(IElement narrow, IElement wide) =>
         narrow.LocalName == wide.LocalName
         && IsResponsive(narrow)

@@ -15,8 +15,8 @@ internal sealed class WideContent
     private const int ArticleCharactersMin = 400;
 
     /// <summary>
-    /// The fewest characters of paragraphs and lists next to an article that show that its text continues there. Less than this is not
-    /// worth leaving out of a main element.
+    /// If the paragraphs and lists next to an article have at least this many characters, they count as a continuation of its text. Also,
+    /// the whole main or article element is kept if narrowing it would drop fewer characters than this.
     /// </summary>
     private const int FlowCharactersMin = 200;
 
@@ -113,7 +113,7 @@ internal sealed class WideContent
 
     private bool Omits(IElement element) => Omitted.Contains(element);
 
-    /// <summary>Sums the text lengths from the leaves up, and decides on the way which elements to omit.</summary>
+    /// <summary>Sums the text lengths from the leaves up, and decides in the same pass which elements to omit.</summary>
     private void Weigh(HashSet<int> article)
     {
         foreach (var (number, (text, parent)) in _tree.Texts.Index())
@@ -244,7 +244,10 @@ internal sealed class WideContent
             && (one.LocalName is "section" or "article" || one.ClassName is not (null or "row" or "container"));
     }
 
-    /// <summary>The text with a heading of its own between the title and the article, such as an abstract or the NAME of a manual page.</summary>
+    /// <summary>
+    /// The indexes of the sections that have their own heading and lie between the title and the article, such as an abstract or the NAME
+    /// of a manual page.
+    /// </summary>
     private List<int> SectionsAfter(int title, int root)
     {
         var parts = _tree

@@ -2,7 +2,10 @@ using Wetware.Crawler.Tables;
 
 namespace Wetware.Crawler.Urls;
 
-/// <summary>The ICANN section of the Public Suffix List. The private section is left out, because its sites share servers.</summary>
+/// <summary>
+/// The ICANN section of the Public Suffix List. The private section is left out, because the sites under one of its suffixes, such as
+/// github.io, share servers.
+/// </summary>
 internal static class PublicSuffixes
 {
     private static HashSet<string> Rules => field ??= Table.Rows("suffixes").SelectMany(row => row).ToHashSet(StringComparer.Ordinal);

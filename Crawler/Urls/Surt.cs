@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace Wetware.Crawler.Urls;
 
 /// <summary>
-/// The key by which replay tools look a URL up: "org,example)/path?a&amp;b". It is the Internet Archive's canonical form, in the
-/// Sort-friendly URI Reordering Transform.
+/// The key by which tools that replay web archives look a URL up: "org,example)/path?a&amp;b". It is the Internet Archive's canonical form,
+/// in the Sort-friendly URI Reordering Transform.
 /// </summary>
 internal static partial class Surt
 {

@@ -66,7 +66,10 @@ public static class UrlParser
         return text.ContainsAny('\t', '\r', '\n') ? string.Concat(text.ToString().Split('\t', '\r', '\n')) : text;
     }
 
-    /// <summary>Ends the text before the first separator. Returns whether there is one.</summary>
+    /// <summary>
+    /// Splits the text at the first separator: <c>text</c> keeps the part before it, and <c>rest</c> gets the part after it. Returns
+    /// whether the separator occurs.
+    /// </summary>
     private static bool Cut(scoped ref ReadOnlySpan<char> text, char separator, out ReadOnlySpan<char> rest)
     {
         var at = text.IndexOf(separator);
