@@ -3,7 +3,8 @@ using Wetware.Core;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// Limits the total memory of several messages under construction, without the first segment of each. Safe for concurrent use.
+/// Limits the total memory of several messages under construction. The first segment of each message does not count. Safe for concurrent
+/// use.
 /// </summary>
 /// <param name="bytesMax">The limit. An allocation that would exceed it throws <c>BuildBudgetException</c>.</param>
 public sealed class BuildBudget(long bytesMax)

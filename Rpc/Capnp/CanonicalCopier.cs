@@ -1,7 +1,8 @@
 namespace Wetware.Capnp;
 
 /// <summary>
-/// Copies objects without redundant words: zeros at the end of data sections, and null pointers at the end of pointer sections.
+/// Copies objects in canonical form, which omits redundant words: zeros at the end of data sections, and null pointers at the end of
+/// pointer sections.
 /// </summary>
 internal static class CanonicalCopier
 {

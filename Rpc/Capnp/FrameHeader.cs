@@ -14,8 +14,8 @@ namespace Wetware.Capnp;
 public readonly record struct FrameHeader(int SegmentCount, int TableBytes, long TotalBytes)
 {
     /// <summary>Reads a table if it is complete.</summary>
-    /// <param name="bytes">The bytes, starting with the frame.</param>
-    /// <param name="limits">The limits.</param>
+    /// <param name="bytes">The bytes received so far, from the first byte of the segment table.</param>
+    /// <param name="limits">The limits on the message's size and on its number of segments.</param>
     /// <param name="header">The table, if it is complete.</param>
     /// <exception cref="DecodeException">The message has too many segments, or is too large.</exception>
     public static FrameStatus TryParse(ReadOnlySpan<byte> bytes, ReaderLimits limits, out FrameHeader header)

@@ -1,6 +1,6 @@
 namespace Wetware.Capnp;
 
-/// <summary>The result of reading the first bytes of a frame.</summary>
+/// <summary>The result of reading the first bytes of a frame: a message that starts with its table of segment sizes.</summary>
 public enum FrameStatus
 {
     /// <summary>The segment table is incomplete.</summary>

@@ -5,6 +5,8 @@ namespace Wetware.Capnp;
 public interface IListBuilder<TSelf> : IPointerBuilder<TSelf>
     where TSelf : IListBuilder<TSelf>
 {
-    /// <summary>Makes a new list behind a pointer. All elements are zero. The old object is cleared.</summary>
+    /// <summary>
+    /// Makes a new list behind a pointer. All elements are zero. The object that the pointer referred to before is cleared.
+    /// </summary>
     static abstract TSelf Init(PointerBuilder pointer, int count);
 }

@@ -11,6 +11,6 @@ public interface IStructBuilder<TSelf> : IPointerBuilder<TSelf>
     /// <summary>The untyped struct.</summary>
     StructBuilder Raw { get; }
 
-    /// <summary>Views a struct as this type. It must have at least <see cref="Size"/>.</summary>
+    /// <summary>Views a struct as this type. The struct must be at least as large as <see cref="Size"/>.</summary>
     static abstract TSelf Wrap(StructBuilder raw);
 }

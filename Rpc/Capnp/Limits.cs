@@ -13,8 +13,8 @@ public static class Limits
     public const int NestingMax = 64;
 
     /// <summary>
-    /// The deepest nesting of pointers in a message that this process built. Following a deeper one throws. A thousand stack frames always
-    /// fit.
+    /// The deepest nesting of pointers in a message that this process built. Following a deeper one throws. Recursion to this depth always
+    /// fits on the stack.
     /// </summary>
     public const int BuilderNestingMax = 1024;
 
@@ -35,12 +35,12 @@ public static class Limits
     /// </summary>
     public const long CodecBytesMax = 1_000_000_000;
 
-    /// <summary>Bytes of the first segment of a new message. Most calls fit. A larger message gets further segments.</summary>
+    /// <summary>Bytes of the first segment of a new message. Most RPC calls fit into it. A larger message gets further segments.</summary>
     internal const int FirstSegmentBytes = 8 * 1024;
 
     /// <summary>
-    /// The maximum size in bytes of each segment after the first, unless one object is larger. Each segment is twice as large as the one
-    /// before, up to this size.
+    /// The maximum size in bytes of each segment after the first, unless one object is larger. Each new segment is as large as the whole
+    /// message so far, up to this size.
     /// </summary>
     internal const int NextSegmentBytesMax = 16 * 1024 * 1024;
 

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// An untyped list in a message under construction (AnyList). The typed lists are views of it. A plain value; valid as long as its
-/// message is neither reset nor disposed. The default value is the empty list.
+/// An untyped list in a message under construction (AnyList). The typed lists are views of it. It needs no disposal, and is valid as long
+/// as its message is neither reset nor disposed. The default value is the empty list.
 /// </summary>
 public readonly struct ListBuilder : IPointerBuilder<ListBuilder>
 {

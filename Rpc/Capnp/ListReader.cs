@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// An untyped list in a message (AnyList). The typed lists are views of it. A plain value; valid as long as its
+/// An untyped list in a message (AnyList). The typed lists are views of it. It needs no disposal, and is valid as long as its
 /// message is open. The default value is the empty list.
 /// </summary>
 public readonly struct ListReader : IPointerReader<ListReader>

@@ -4,7 +4,8 @@ namespace Wetware.Capnp;
 
 /// <summary>
 /// The base class of message readers and builders: the segments of a message, the number of words that may still be read from it, and its
-/// capabilities. Not safe for concurrent use, except that several threads can read. Concurrent reads may be undercounted.
+/// capabilities. Not safe for concurrent use, except that several threads can read. Concurrent reads may then count fewer words against the
+/// traversal limit than they read.
 /// </summary>
 public abstract class MessageArena : IDisposable
 {

@@ -83,7 +83,8 @@ public sealed class MessageBuilder : MessageArena
     }
 
     /// <summary>
-    /// Segments after the first count against a budget until <see cref="LeaveBudget"/>, <see cref="Reset"/> or disposal.
+    /// Counts each segment that the message allocates from this call on against a shared memory budget, until <see cref="LeaveBudget"/>,
+    /// <see cref="Reset"/> or disposal.
     /// </summary>
     /// <exception cref="InvalidOperationException">The message has a budget already.</exception>
     public void EnterBudget(BuildBudget budget)
@@ -96,7 +97,7 @@ public sealed class MessageBuilder : MessageArena
         _budget = budget;
     }
 
-    /// <summary>Ends the use of the budget and returns its bytes. The caller accounts for the message from now on.</summary>
+    /// <summary>Ends the use of the budget and returns its bytes. From then on, the caller must account for the message's memory.</summary>
     public void LeaveBudget()
     {
         _budget?.Give(_budgetBytes);

@@ -45,7 +45,7 @@ public sealed class MessageReader : MessageArena
         }
     }
 
-    /// <summary>The root as a type of the schema.</summary>
+    /// <summary>Reads the root object as <c>T</c>, which is usually a generated reader.</summary>
     public T GetRoot<T>()
         where T : IPointerReader<T> => T.Read(Root);
 
@@ -250,7 +250,7 @@ public sealed class MessageReader : MessageArena
 
     private void Attach(int id, ArraySegment<byte> bytes)
     {
-        // A segment consists of whole words. No pointer can refer to bytes after the last one.
+        // A segment consists of whole words. No pointer can refer to bytes after the last whole word.
         var segment = SegmentAt(id);
         segment.Bytes = bytes.Array ?? [];
         segment.Start = bytes.Offset;

@@ -22,7 +22,7 @@ public sealed class PackedStreamReader
         : this(ReaderLimits.Default) { }
 
     /// <summary>Creates a reader.</summary>
-    /// <param name="limits">The limits for messages. The <see cref="MessageReader"/> must have the same.</param>
+    /// <param name="limits">The limits for messages. The <see cref="MessageReader"/> must have the same limits.</param>
     public PackedStreamReader(ReaderLimits limits)
     {
         ArgumentNullException.ThrowIfNull(limits);

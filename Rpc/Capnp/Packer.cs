@@ -8,8 +8,8 @@ using Wetware.Core;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// Packs words (encoding specification, "Packing"). A run of uncompressed words ends at a word with two zero bytes, as in the C++
-/// implementation, so both have the same output.
+/// Packs words (encoding specification, "Packing"). A run of uncompressed words ends at a word with at least two zero bytes, as in the C++
+/// implementation, so both produce the same output.
 /// </summary>
 internal static class Packer
 {

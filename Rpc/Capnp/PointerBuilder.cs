@@ -4,7 +4,7 @@ using System.Text;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// A pointer of any kind in a message under construction (AnyPointer). A plain value; valid as long as its message is
+/// A pointer of any kind in a message under construction (AnyPointer). It needs no disposal, and is valid as long as its message is
 /// neither reset nor disposed.
 /// </summary>
 public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
@@ -145,7 +145,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
         SetTextOfAnyKind(text);
     }
 
-    /// <summary>Copies UTF-8 text, which must not end in NUL.</summary>
+    /// <summary>Copies UTF-8 text. Pass it without a NUL terminator, which this method adds.</summary>
     public void SetText(ReadOnlySpan<byte> utf8)
     {
         var segment = Live;
@@ -204,7 +204,8 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
         var bytes = Encoding.UTF8.GetByteCount(text);
         if (!IsNull && bytes < Limits.ListElementsMax)
         {
-            // The list is usually the last object of its segment, so it grows in place.
+            // The failed attempt to encode ASCII has allocated a list of bytes. It is usually the last object of its segment, so it grows
+            // in place.
             _ = ResizeList(bytes + 1);
             var grown = DataBuilder.Get(this).Span;
             _ = Encoding.UTF8.GetBytes(text, grown);

@@ -2,7 +2,7 @@ namespace Wetware.Capnp;
 
 /// <summary>
 /// The default of a pointer field: a message of one segment that starts with the root pointer. Generated code makes it once per
-/// field. Reading it is not limited, because the schema is trusted.
+/// field. No traversal limit applies to reading it, because the schema is trusted.
 /// </summary>
 public sealed class PointerDefault
 {

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// A list of texts, data, lists, capabilities or pointers of any kind, under construction. A plain value; valid as long as its message is
-/// neither reset nor disposed. The default value is the empty list.
+/// A list of texts, data, lists, capabilities or pointers of any kind, under construction. It needs no disposal, and is valid as long as
+/// its message is neither reset nor disposed. The default value is the empty list.
 /// </summary>
 /// <typeparam name="T">The builder of the elements.</typeparam>
 public readonly struct PointerListBuilder<T> : IListBuilder<PointerListBuilder<T>>, IIndexed<T>

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// A pointer of any kind in a message (AnyPointer). Follow it with the type of the schema. A plain value; valid as long as its message is
-/// open. The default value is the null pointer.
+/// A pointer of any kind in a message (AnyPointer). Read its object as the type that the schema declares. The pointer needs no disposal,
+/// and is valid as long as its message is open. The default value is the null pointer.
 /// </summary>
 public readonly struct PointerReader : IPointerReader<PointerReader>
 {

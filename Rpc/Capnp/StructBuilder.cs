@@ -70,7 +70,7 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
         (((Wire.Read<byte>(Bytes, At<byte>(offset >> 3)) >> (offset & 7)) & 1) != 0) ^ fallback;
 
     /// <summary>Reads an Int8.</summary>
-    /// <param name="offset">In units of the type's size, as in all methods below.</param>
+    /// <param name="offset">The offset in the data section, in units of the field's size, as for every numeric type.</param>
     /// <param name="fallback">The field's default.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public sbyte GetInt8(int offset, sbyte fallback = 0) => (sbyte)(Load<byte>(offset) ^ (byte)fallback);
@@ -127,7 +127,7 @@ public readonly struct StructBuilder : IStructBuilder<StructBuilder>
     }
 
     /// <summary>Writes an Int8.</summary>
-    /// <param name="offset">In units of the type's size, as in all methods below.</param>
+    /// <param name="offset">The offset in the data section, in units of the field's size, as for every numeric type.</param>
     /// <param name="value">The value.</param>
     /// <param name="fallback">The field's default.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -69,7 +69,9 @@ public readonly struct StructReader : IStructReader<StructReader>
             : fallback;
 
     /// <summary>Reads an Int8.</summary>
-    /// <param name="offset">In units of the type's size, as in all methods below.</param>
+    /// <param name="offset">
+    /// The offset in the data section, in units of the field's size, as for every numeric type.
+    /// </param>
     /// <param name="fallback">The field's default.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public sbyte GetInt8(int offset, sbyte fallback = 0) => (sbyte)(Load<byte>(offset) ^ (byte)fallback);
@@ -112,7 +114,7 @@ public readonly struct StructReader : IStructReader<StructReader>
     public double GetFloat64(int offset, double fallback = 0) =>
         BitConverter.UInt64BitsToDouble(Load<ulong>(offset) ^ BitConverter.DoubleToUInt64Bits(fallback));
 
-    /// <summary>A pointer field; null if the struct is too small to contain it.</summary>
+    /// <summary>A pointer field; a null pointer if the struct is too small to contain it.</summary>
     /// <param name="index">The index in the pointer section.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public PointerReader GetPointer(int index) =>

@@ -55,7 +55,10 @@ internal static class WireBuilder
         );
     }
 
-    /// <summary>Makes a list of bytes and zeroes only the last word. The caller must write the content at once.</summary>
+    /// <summary>
+    /// Makes a list of bytes and zeroes only the last word. Returns the position of the bytes. They still hold old data, so the caller must
+    /// overwrite them immediately.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int InitBytes(ref Segment segment, int position, int count)
     {

@@ -1,6 +1,6 @@
 namespace Wetware.Capnp;
 
-/// <summary>Makes deep copies. The limits for reading the source apply, so they also limit the copy.</summary>
+/// <summary>Makes deep copies. The traversal and nesting limits of the source message apply, so they also limit the copy.</summary>
 internal static class WireCopier
 {
     public static void CopyPointer(PointerReader source, Segment segment, int position)

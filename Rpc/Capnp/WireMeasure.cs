@@ -1,6 +1,9 @@
 namespace Wetware.Capnp;
 
-/// <summary>Measures the size that a copy of an object would have. The limits for reading apply.</summary>
+/// <summary>
+/// Measures the size that a copy of an object would have. Measuring reads the object, so the traversal and nesting limits of its message
+/// apply.
+/// </summary>
 internal static class WireMeasure
 {
     /// <summary>The total size in words of all objects behind a pointer.</summary>

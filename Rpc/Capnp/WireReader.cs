@@ -154,7 +154,7 @@ internal static class WireReader
 
     /// <summary>Follows far (inter-segment) pointers to an object.</summary>
     /// <param name="segment">The segment of the pointer. Receives the segment of the object.</param>
-    /// <param name="bytes">The array of that segment.</param>
+    /// <param name="bytes">The array of that segment. Receives the array of the object.</param>
     /// <param name="pointer">The pointer.</param>
     /// <param name="target">Receives the position of the object, which is not checked yet.</param>
     /// <returns>The pointer with the kind and size of the object.</returns>

@@ -109,7 +109,8 @@ internal static class WireUpgrade
     }
 
     /// <summary>
-    /// Clears the landing pad (the word that it points to in another segment) of a far pointer that is about to be overwritten.
+    /// Call this before a pointer is overwritten. If it is a far pointer, clears its landing pad: the one or two words that it points to in
+    /// another segment.
     /// </summary>
     public static void ClearPad(Segment segment, int position)
     {
@@ -121,7 +122,7 @@ internal static class WireUpgrade
         }
     }
 
-    /// <summary>Moves one element of a list to another of the same element size.</summary>
+    /// <summary>Moves one element from a list to another list with the same element size.</summary>
     public static void MoveElement(ListBuilder from, int start, ListBuilder to, int at)
     {
         var size = from.StructSize;
@@ -142,7 +143,7 @@ internal static class WireUpgrade
         }
     }
 
-    /// <summary>Clears a list that was moved.</summary>
+    /// <summary>Zeroes the old memory of a list that was moved.</summary>
     public static void ClearOld(ListBuilder list)
     {
         var tag = list.ElementSize == ElementSize.InlineComposite ? 8 : 0;

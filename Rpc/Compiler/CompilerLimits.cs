@@ -8,14 +8,18 @@ internal static class CompilerLimits
     /// </summary>
     public const int FileBytesMax = 32 << 20;
 
-    /// <summary>The maximum size in bytes of the input of a conversion, which is held in memory.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a CodeGeneratorRequest on standard input, or of messages that are converted between formats. The whole
+    /// input is held in memory.
+    /// </summary>
     public const int InputBytesMax = 1 << 30;
 
     /// <summary>The maximum nesting depth of blocks and expressions. The compiler recurses into them, so this protects its stack.</summary>
     public const int NestingMax = 128;
 
     /// <summary>
-    /// The maximum total number of parts in all uses of types, after aliases are expanded. Each alias can double the number.
+    /// The maximum total number of parts in all uses of types, after aliases are expanded. The parts of a type are the element types, the
+    /// type arguments and the generic scopes inside it. Each alias can double the number.
     /// </summary>
     public const int TypePartsMax = 4 << 20;
 

@@ -5,10 +5,12 @@ using Wetware.Compiler.Request;
 
 namespace Wetware.Compiler;
 
-/// <summary>A CapnpSchema item of MSBuild. The build step and the source generator both generate its code here.</summary>
+/// <summary>
+/// A CapnpSchema item of MSBuild. The build step and the source generator both use this type to generate the item's code.
+/// </summary>
 /// <param name="FullPath">The file.</param>
 /// <param name="Namespace">
-/// The item's Namespace metadata, or the root namespace of its project. Empty if the name of the file decides.
+/// The item's Namespace metadata, or the root namespace of its project. If it is empty, the namespace is derived from the file's name.
 /// </param>
 /// <param name="Access">
 /// The accessibility of the generated types. Empty for the item of a referenced project, which already contains the generated code.

@@ -17,7 +17,7 @@ internal sealed class SchemaCompiler(
     private readonly Dictionary<string, SourceText> _files = [];
     private readonly Dictionary<string, SourceText> _standard = [];
 
-    /// <summary>The mistakes in the files that were read which do not stop a compilation.</summary>
+    /// <summary>The warnings about all files read so far. They do not stop a compilation.</summary>
     public List<CompileError> Warnings => [.. _files.Values.SelectMany(file => file.Warnings)];
 
     /// <summary>Reads a stream to its end.</summary>
@@ -56,7 +56,9 @@ internal sealed class SchemaCompiler(
     public SchemaRequest Compile(IEnumerable<string> paths, bool requiresIds = true) =>
         new Compilation(Find, requiresIds).Compile([.. paths.Select(Open).Distinct()]);
 
-    /// <summary>Reads a requested file. Standard schemas can be requested by the names of their imports.</summary>
+    /// <summary>
+    /// Reads a requested file. A built-in standard schema can be requested by its import path, such as <c>/capnp/schema.capnp</c>.
+    /// </summary>
     public SourceText Open(string path) =>
         Read(path, NameOf(path))
         ?? (path.StartsWith('/') ? Standard(path[1..]) : null)

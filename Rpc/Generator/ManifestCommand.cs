@@ -56,7 +56,7 @@ internal static class ManifestCommand
         return failed;
     }
 
-    // Compares by file name, so that the command works in any folder.
+    // Compares only the file names, so that a schema's path on the command line may be relative to any folder.
     private static bool IsNamed(Manifest.Entry entry, string name) => Path.GetFileName(entry.Schema) == Path.GetFileName(name);
 
     // An error in one schema does not prevent the generation of the others.

@@ -2,10 +2,15 @@ using Wetware.Compiler;
 
 namespace Wetware.Generator;
 
-/// <summary>The build step. MSBuild lists its items in a file, so no name of a schema passes through a shell.</summary>
+/// <summary>
+/// The build step. MSBuild lists the project's CapnpSchema items in a file, so no name of a schema passes through a shell.
+/// </summary>
 internal static class ProjectCommand
 {
-    /// <summary>Generates the code of all items, and writes the paths of the files that it has read beside the list file.</summary>
+    /// <summary>
+    /// Generates the code of the project's own items. Writes the paths of all files that were read to a file named like the list, with the
+    /// suffix <c>.inputs</c>.
+    /// </summary>
     public static void Run(string list)
     {
         var items = Array.ConvertAll(File.ReadAllLines(list), Parse);

@@ -5,7 +5,7 @@ namespace Wetware.Hosting;
 
 /// <summary>Creates clients of one server, which share a connection. Safe for concurrent use.</summary>
 /// <typeparam name="TClient">The generated client of the server's bootstrap interface.</typeparam>
-/// <param name="address">The server, in a form of <see cref="Rpc.Transport.RpcAddress"/>.</param>
+/// <param name="address">The server's address, in one of the forms described at <see cref="Rpc.Transport.RpcAddress"/>.</param>
 /// <param name="options">The options.</param>
 public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions options) : IDisposable
     where TClient : struct, ICapabilityClient<TClient>
@@ -18,8 +18,8 @@ public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions 
     private bool _isDisposed;
 
     /// <summary>
-    /// Returns a client at once, and connects if there is no open connection. Dispose the client after its unit of work. When the
-    /// connection ends, the client's calls fail. A failed call is never retried, because the server may have executed it.
+    /// Returns a client at once, and connects in the background if there is no open connection. Dispose the client after its unit of work.
+    /// When the connection ends, the client's calls fail. A failed call is never retried, because the server may have executed it.
     /// </summary>
     public TClient CreateClient()
     {

@@ -14,9 +14,11 @@ public static class CapnpHosting
 {
     /// <summary>
     /// Serves an object while the host runs. Each connection has a service scope and gets its own object, unless the type is registered
-    /// with another lifetime. When the host stops, calls in progress can end within its shutdown timeout.
+    /// with another lifetime. When the host stops, calls in progress get until the host's shutdown timeout to finish.
     /// </summary>
-    /// <typeparam name="TServer">Implements a generated <c>IServer</c>. It is the bootstrap capability.</typeparam>
+    /// <typeparam name="TServer">
+    /// Implements a generated <c>IServer</c>. It is the bootstrap capability: the first object that each client gets.
+    /// </typeparam>
     /// <exception cref="InvalidOperationException">The host has a server already.</exception>
     public static IServiceCollection AddCapnpServer<TServer>(this IServiceCollection services, Action<CapnpServerOptions>? configure = null)
         where TServer : class, ICapabilityServer
@@ -53,7 +55,7 @@ public static class CapnpHosting
         return services.AddHostedService<LeakLog>().AddSingleton(_ => new CapnpClientFactory<TClient>(address, options));
     }
 
-    /// <summary>Passes the connections of a Kestrel end point to the server. After <c>UseHttps</c>, they have TLS.</summary>
+    /// <summary>Passes the connections of a Kestrel end point to the server. To use TLS, call <c>UseHttps</c> before this method.</summary>
     public static IConnectionBuilder UseCapnp(this IConnectionBuilder builder)
     {
         var server = ServerOf(builder.ApplicationServices);

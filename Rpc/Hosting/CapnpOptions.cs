@@ -5,7 +5,10 @@ namespace Wetware.Hosting;
 /// <summary>The options that servers and clients share.</summary>
 public abstract class CapnpOptions
 {
-    /// <summary>The options of each connection. By default, a peer may be silent for 30 seconds while calls wait for it.</summary>
+    /// <summary>
+    /// The options of each connection. By default, a connection ends if its peer sends nothing for 30 seconds while calls wait for that
+    /// peer.
+    /// </summary>
     public RpcOptions Connection { get; set; } = RpcOptions.Default with { SilenceMax = TimeSpan.FromSeconds(30) };
 
     /// <summary>The interceptors that wrap each call to the server's objects. The first is the outermost.</summary>

@@ -50,7 +50,7 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // The container calls this twice, because the server is registered twice.
+    // The DI container calls this twice, because the server is registered both as a singleton and as a hosted service.
     public void Dispose()
     {
         _stop.Cancel();

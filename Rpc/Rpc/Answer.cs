@@ -6,7 +6,8 @@ namespace Wetware.Rpc;
 
 /// <summary>
 /// The answer to a call, which may not have arrived yet. Capabilities in the results can be called before they arrive. Dispose the answer
-/// when done: that frees the results, and cancels the call if it is still in progress. A handle to a pooled object.
+/// when done: that frees the results, and cancels the call if it is still in progress. This struct is a handle to a pooled object, so all
+/// its copies become invalid when one is disposed.
 /// </summary>
 public readonly struct Answer : IDisposable
 {

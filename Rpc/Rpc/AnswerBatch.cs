@@ -3,8 +3,9 @@ using Wetware.Rpc.Link;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Gathers the answers that this thread sends. Each connection writes its answers together when the batch is disposed. Calls are sent at
-/// once. For code that ends many calls one after another. Must be disposed on the same thread.
+/// Gathers the answers that this thread sends. Each connection writes its answers together when the batch is disposed. Outgoing calls are
+/// not gathered, but sent at once. Use a batch in code that completes many received calls one after another. Must be disposed on the same
+/// thread.
 /// </summary>
 public readonly ref struct AnswerBatch
 {

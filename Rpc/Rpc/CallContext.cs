@@ -69,15 +69,15 @@ public abstract class CallContext
     public bool IsCanceled => Volatile.Read(ref _canceled);
 
     /// <summary>
-    /// The capabilities in the results so far; null if there are no results, or if another call provides them. An object that wraps others
-    /// can replace them before it returns.
+    /// The capabilities in the results so far; null if there are no results, or if another call provides them. A handler that acts as a
+    /// proxy can replace these capabilities with wrappers before it returns.
     /// </summary>
     public CapabilityTable? ResultCapabilities => ResultsMessage?.Content.Message.Capabilities;
 
     /// <summary>
-    /// Whether the answer may be delayed until another message is sent to the caller, so that both share a packet. Set this only if such
-    /// messages are frequent: otherwise the answer may be delayed by a quarter of <see cref="RpcOptions.SilenceMax"/>. If that option is
-    /// not set, answers are never delayed.
+    /// Whether the answer may be delayed until another message is sent to the caller, so that both share a packet. Set this only if this
+    /// side often sends other messages to the caller: otherwise the answer may be delayed by a quarter of
+    /// <see cref="RpcOptions.SilenceMax"/>. If that option is not set, answers are never delayed.
     /// </summary>
     public bool AnswerCanWait { get; set; }
 
@@ -96,7 +96,7 @@ public abstract class CallContext
     /// <summary>The telemetry of this side of the call; null if nothing listens.</summary>
     internal CallSpan? Span { get; private protected set; }
 
-    /// <summary>The trace context for calls that this call causes.</summary>
+    /// <summary>The trace context for the outgoing calls that this call causes.</summary>
     internal TraceContext? TraceOfCalls => Span is { } span ? span.Context : Trace;
 
     /// <summary>The call's node in the queue of a local object, kept for reuse.</summary>
@@ -138,9 +138,11 @@ public abstract class CallContext
 
     /// <summary>
     /// Frees the parameters, but hands over the array in which they were received. So the bytes that the handler has read from them stay
-    /// valid without a copy, until it returns the array to <see cref="ByteArrays"/>.
+    /// valid without a copy, until the handler returns the array to <see cref="ByteArrays"/>.
     /// </summary>
-    /// <param name="wantedBytes">How many of those bytes the handler keeps. An array is not handed over for a small part of it.</param>
+    /// <param name="wantedBytes">
+    /// How many of those bytes the handler keeps. The array is not handed over if that is less than half of the message.
+    /// </param>
     /// <returns>
     /// The array; or null if it was not handed over, in which case the parameters stay valid and the handler must copy them.
     /// </returns>
@@ -214,8 +216,8 @@ public abstract class CallContext
     }
 
     /// <summary>
-    /// The capability at a path of the results, which may not have arrived yet. Borrowed from the call, which the caller owns. Must not be
-    /// called under a lock.
+    /// The capability at a path of the results, which may not have arrived yet. The call owns the capability, so use this method only while
+    /// you own the call. Must not be called under a lock.
     /// </summary>
     internal Capability GetPipelined(PipelinePath path)
     {
@@ -230,8 +232,8 @@ public abstract class CallContext
     }
 
     /// <summary>
-    /// Like <see cref="GetPipelined"/>, for callers that do not own the call or that hold a lock. The call may be reused at any moment.
-    /// After releasing their locks, they call <see cref="ForwardPipelined"/>.
+    /// Like <see cref="GetPipelined"/>, for code that holds a lock, or that does not own this pooled object, which may then be reused at
+    /// any moment. After releasing its locks, that code must call <see cref="ForwardPipelined"/>.
     /// </summary>
     /// <param name="path">The path to the capability within the results.</param>
     /// <param name="version">The expected <see cref="Version"/> of this object.</param>
@@ -317,7 +319,7 @@ public abstract class CallContext
 
     /// <summary>
     /// Signals <see cref="Cancellation"/>, because the caller no longer wants the results, or is no longer allowed to make the call. Must
-    /// not be called after the handler has ended.
+    /// not be called after the handler has ended, because this pooled object may then serve another call.
     /// </summary>
     public void Cancel()
     {

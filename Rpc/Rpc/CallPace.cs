@@ -3,9 +3,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Throttles a peer's wasteful calls: those that fail or are canceled, and those that raise its number of open calls to a new peak above
-/// 1,024. When such calls exceed their rate, the connection pauses its reads, so the peer waits and no call is lost. Other calls are not
-/// limited. An instance belongs to one connection over a socket, with or without TLS. Safe for concurrent use.
+/// Throttles a peer's wasteful calls: those that fail or are canceled, and those that raise the peer's number of open calls to a new peak
+/// above 1,024. When such calls exceed their rate, the connection pauses its reads, so the peer waits and no call is lost. Other calls are
+/// not limited. An instance belongs to one connection over a socket, with or without TLS. Safe for concurrent use.
 /// </summary>
 public sealed class CallPace
 {
@@ -61,7 +61,7 @@ public sealed class CallPace
 
     internal void Failed() => Interlocked.Increment(ref _failed);
 
-    /// <summary>Whether <see cref="NextPause"/> must be called. Asked after each received message.</summary>
+    /// <summary>Whether <see cref="NextPause"/> must be called. The connection checks this after each received message.</summary>
     /// <param name="open">The number of open calls.</param>
     internal bool IsDue(int open) => Volatile.Read(ref _failed) > 0 || open > _openMost;
 

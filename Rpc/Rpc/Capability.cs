@@ -12,7 +12,7 @@ namespace Wetware.Rpc;
 /// </summary>
 public sealed class Capability : ICapability
 {
-    // Represents every null pointer. Disposing it has no effect.
+    // The shared capability that Read returns for every null pointer in a message. Disposing it has no effect.
     private static readonly Capability s_null = new(BrokenHook.Null());
 
     private ClientHook? _hook;
@@ -139,8 +139,8 @@ public sealed class Capability : ICapability
     }
 
     /// <summary>
-    /// Returns the hook, which is the internal target of this reference, with one more count. Keeps this object alive meanwhile, so that
-    /// its finalizer cannot release the last count.
+    /// Returns the hook, which is the internal target of this reference, and increments the hook's reference count. Keeps this object alive
+    /// meanwhile, so that its finalizer cannot release the hook's last reference.
     /// </summary>
     internal ClientHook ShareHook()
     {

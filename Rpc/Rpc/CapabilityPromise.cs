@@ -14,10 +14,13 @@ public sealed class CapabilityPromise : IDisposable
     /// <summary>Creates an undecided promise.</summary>
     public CapabilityPromise() => Capability = new Capability(_hook.AddReference());
 
-    /// <summary>The promised capability. Borrowed; <see cref="Capability.AddRef"/> keeps it.</summary>
+    /// <summary>
+    /// The promised capability. The promise owns this reference. To keep it after the promise is disposed, call
+    /// <see cref="Capability.AddRef"/>.
+    /// </summary>
     public Capability Capability { get; }
 
-    /// <summary>Sets the target. Only the first decision has an effect.</summary>
+    /// <summary>Sets the target. Only the first call of <c>Resolve</c> or <c>Reject</c> has an effect.</summary>
     /// <param name="capability">The target. The promise adds a reference.</param>
     /// <returns>False if the promise was already decided.</returns>
     public bool Resolve(Capability capability)

@@ -3,9 +3,9 @@ using Wetware.Core.Threading;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Exceptions that no caller can receive: from the disposal of a server, from callbacks of a cancellation, and from background work of the
-/// library that belongs to no connection or node. They end neither a connection nor the process. While nothing watches them, they go to
-/// standard error and to <see cref="TaskScheduler.UnobservedTaskException"/>.
+/// Exceptions that no caller can receive: from the disposal of an object that served calls, from callbacks of a cancellation, and from
+/// background work of the library that belongs to no connection or node. They end neither a connection nor the process. While nothing
+/// watches them, they go to standard error and to <see cref="TaskScheduler.UnobservedTaskException"/>.
 /// </summary>
 public static class CleanupFailures
 {

@@ -7,15 +7,16 @@ public static class ClientExtensions
 {
     /// <summary>
     /// Creates a reference whose calls pass through an interceptor, as do the calls to all capabilities that they return. It works for
-    /// local and remote objects. A pipelined call waits at the interceptor for the results that it depends on.
+    /// local and remote objects. A pipelined call (one to a capability in results that have not arrived) waits at the interceptor for those
+    /// results.
     /// </summary>
-    /// <param name="client">Borrowed.</param>
+    /// <param name="client">The client to wrap. It stays valid, and you must still dispose it.</param>
     /// <param name="interceptor">Called by several threads at the same time.</param>
     public static TClient Intercept<TClient>(this TClient client, CallInterceptor interceptor)
         where TClient : struct, ICapabilityClient<TClient> => TClient.From(new Membrane(interceptor).ToOutside(client.Capability));
 
     /// <summary>Streams a sequence as fast as the receiver takes it. Completes when the receiver has handled every item.</summary>
-    /// <param name="client">The receiver; borrowed.</param>
+    /// <param name="client">The receiver. This method does not dispose it.</param>
     /// <param name="items">The sequence.</param>
     /// <param name="send">Calls a streaming method of <paramref name="client"/>.</param>
     /// <param name="cancellationToken">Stops the sequence and the waiting. Items that were sent still arrive.</param>

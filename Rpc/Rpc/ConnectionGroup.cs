@@ -32,7 +32,9 @@ public sealed class ConnectionGroup : IDisposable
     }
 
     /// <summary>Drains all connections, as <see cref="RpcConnection.DrainAsync"/> does.</summary>
-    /// <param name="cancellationToken">The deadline. It closes the remaining connections, and does not throw.</param>
+    /// <param name="cancellationToken">
+    /// The deadline. When it is canceled, the remaining connections are closed, and the task completes without an exception.
+    /// </param>
     public Task DrainAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(Array.ConvertAll(Close(), connection => connection.DrainAsync(cancellationToken)));
 

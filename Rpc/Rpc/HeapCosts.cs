@@ -21,7 +21,7 @@ internal static class HeapCosts
     /// <summary>A capability in a received message.</summary>
     public const int Capability = 256;
 
-    /// <summary>A capability that the peer holds: the entry in the table, and a small object behind it.</summary>
+    /// <summary>A capability of this side that the peer holds: its entry in the export table, and a small object behind it.</summary>
     public const int Export = 384;
 
     /// <summary>An embargo: a promise whose calls are held back until earlier calls have returned through the peer.</summary>

@@ -1,6 +1,9 @@
 namespace Wetware.Rpc;
 
-/// <summary>A typed view of a <see cref="Capability"/>, generated for each interface. A plain value that owns only its reference.</summary>
+/// <summary>
+/// A typed view of a <see cref="Capability"/>, generated for each interface. The struct holds only that reference, and disposing the struct
+/// disposes the reference.
+/// </summary>
 /// <typeparam name="TSelf">The implementing type.</typeparam>
 public interface ICapabilityClient<TSelf> : IDisposable
     where TSelf : struct, ICapabilityClient<TSelf>

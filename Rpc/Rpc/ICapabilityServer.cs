@@ -15,6 +15,6 @@ public interface ICapabilityServer
     /// <param name="interfaceId">The interface that declares the method.</param>
     /// <param name="methodId">The method's ordinal.</param>
     /// <param name="call">The parameters and results. Valid until the returned task completes.</param>
-    /// <returns>Completes when the results are filled in. The caller receives an exception as an error.</returns>
+    /// <returns>Completes when the results are filled in. If the task fails, the call fails, and its sender receives the error.</returns>
     ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call);
 }

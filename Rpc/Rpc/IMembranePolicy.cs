@@ -1,6 +1,9 @@
 namespace Wetware.Rpc;
 
-/// <summary>Decides which calls may cross a <see cref="Membrane"/>.</summary>
+/// <summary>
+/// Decides which calls may cross a <see cref="Membrane"/>: a boundary that wraps every capability that passes between the objects inside it
+/// and the code outside.
+/// </summary>
 public interface IMembranePolicy
 {
     /// <summary>Checks a call from outside to an object inside.</summary>

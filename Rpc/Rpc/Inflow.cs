@@ -5,12 +5,12 @@ using Wetware.Core;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// Converts streaming calls to a handler into an asynchronous sequence. Items keep their order, and those that arrived before a failure are
-/// yielded before it. An item is stored when its call arrives. If the reader is slow, the call returns later, which slows the sender.
-/// Supports one reader. Invariant: for each unread item beyond the limit, one call has not returned yet.
+/// Turns the streaming calls that a handler receives into an asynchronous sequence of items. Items keep their order, and those that arrived
+/// before a failure are yielded before it. An item is stored when its call arrives. If the reader is slow, the call returns later, which
+/// slows the sender. Supports one reader. Invariant: for each unread item beyond the limit, one call has not returned yet.
 /// </summary>
 /// <param name="itemsMax">
-/// The number of unread items up to which calls return at once. The sender's window limits how many more can arrive.
+/// The number of unread items up to which calls return at once. The sender's flow-control window limits how many more can arrive.
 /// </param>
 public sealed class Inflow<T>(int itemsMax)
 {
@@ -54,7 +54,10 @@ public sealed class Inflow<T>(int itemsMax)
         return new ValueTask(room.Task);
     }
 
-    /// <summary>Ends the sequence after the received items, when the call that feeds it has ended.</summary>
+    /// <summary>
+    /// Waits for <c>call</c>, the request in response to which the peer streams the items, and then ends the sequence. If that call fails,
+    /// the reader gets its error after the received items.
+    /// </summary>
     public async Task CompleteAsync(Answer call)
     {
         try

@@ -28,7 +28,8 @@ public static class LeakDetector
     internal static StackTrace? Origin() => IsOn && Found is not null ? new StackTrace(skipFrames: 2, fNeedFileInfo: false) : null;
 
     /// <summary>
-    /// Release on the thread pool: a release can send a message and dispose a server, and the finalizer thread must not wait for that.
+    /// Releases and reports a leaked reference on the thread pool. A release can send a message and dispose a server, and the finalizer
+    /// thread must not wait for that.
     /// </summary>
     internal static void Lost(IDisposable reference, StackTrace? origin) => Guard.Unowned.Queue(lost => Release(lost, origin), reference);
 

@@ -51,8 +51,8 @@ public static class Limits
     public const long UnwantedBytesMax = 4 * 1024 * 1024;
 
     /// <summary>
-    /// <see cref="RpcOptions.ReceiveThreadsMax"/> for the connections of a cluster. It is high, because their handlers may write to a disk.
-    /// A thread takes about 100 KB.
+    /// <see cref="RpcOptions.ReceiveThreadsMax"/> for the connections of a cluster. It is high, because handlers run on the receiving
+    /// thread and may block on a disk write. A thread takes about 100 KB.
     /// </summary>
     public const int ClusterReceiveThreadsMax = 256;
 
@@ -63,8 +63,8 @@ public static class Limits
     internal const int TlsSendBytesMax = 2 * SendBatchBytes;
 
     /// <summary>
-    /// Bytes reserved for the headers and tags of the records of one write. Each TLS record needs 22; the buffer grows if this is not
-    /// enough.
+    /// Bytes reserved for the headers and authentication tags of the TLS records of one write. Each record needs 22 bytes; the buffer grows
+    /// if this is not enough.
     /// </summary>
     internal const int TlsOverheadBytes = 512;
 
@@ -107,8 +107,8 @@ public static class Limits
     internal const int BurstCallsMin = 4;
 
     /// <summary>
-    /// Microseconds after a write in which further calls are left to the thread pool, to be written together. After this time, a caller
-    /// does the write itself, because the pool may be busy.
+    /// For this many microseconds after a write to the connection, further calls are left to the thread pool, to be written together. After
+    /// this time, the thread that makes a call does the write itself, because the pool may be busy.
     /// </summary>
     internal const int BurstMicroseconds = 200;
 
@@ -118,7 +118,7 @@ public static class Limits
     /// </summary>
     internal const int AnswersWaitingMax = 64;
 
-    /// <summary>Bytes that one receive call asks for. A loopback socket returns about this much at a time.</summary>
+    /// <summary>Bytes that one read from a socket asks for. A loopback socket returns about this much at a time.</summary>
     public const int ReceiveBytes = 64 * 1024;
 
     /// <summary>
@@ -133,8 +133,8 @@ public static class Limits
     public const int FrameBytesFirst = 2 * ReceiveBytes;
 
     /// <summary>
-    /// The most bytes that are allocated when a large frame begins. The first allocation grows from <see cref="FrameBytesFirst"/> up to
-    /// this size with the size of the previous large frame.
+    /// The most bytes that are allocated when a large frame begins. That first allocation follows the size of the previous large frame,
+    /// between <see cref="FrameBytesFirst"/> and this limit.
     /// </summary>
     public const int FrameBytesFirstMax = 1024 * 1024;
 
@@ -153,7 +153,9 @@ public static class Limits
     /// </summary>
     public const int MessageCapabilitiesMax = 64 * 1024;
 
-    /// <summary>Segments of at least this many bytes are sent from their own memory. Smaller ones are copied to the batch.</summary>
+    /// <summary>
+    /// Segments of at least this many bytes are sent from their own memory. Smaller ones are copied to a shared send buffer, the batch.
+    /// </summary>
     public const int SendBytesDirect = 8 * 1024;
 
     /// <summary>
@@ -203,7 +205,7 @@ public static class Limits
 
     /// <summary>
     /// The maximum number of unsupported messages that were echoed to the peer and that it has not read. One more ends the connection. Only
-    /// a peer that sends nothing else reaches the limit.
+    /// a peer that floods this side with unsupported messages reaches the limit.
     /// </summary>
     internal const int UnsupportedMessagesMax = 16 * 1024;
 
@@ -225,8 +227,8 @@ public static class Limits
     public const long PeerBytesMax = 1024L * 1024 * 1024;
 
     /// <summary>
-    /// Question and export ids that the peer assigns are looked up in an array if they are below this, and otherwise in a hash table. So a
-    /// peer that starts with a high id costs no extra memory.
+    /// The ids that the peer assigns to its calls and to its capabilities are looked up in an array if they are below this, and otherwise
+    /// in a hash table. So a peer that starts with a high id costs no extra memory.
     /// </summary>
     public const int TableSlotsDense = 4096;
 
@@ -248,17 +250,25 @@ public static class Limits
     /// </summary>
     public const int TraceStateBytesMax = 512;
 
-    /// <summary>Milliseconds in which the peer of a WebSocket must answer the closing handshake. Then the socket is aborted.</summary>
+    /// <summary>
+    /// Milliseconds in which the peer of a WebSocket must answer the closing handshake. If it does not, the socket is aborted.
+    /// </summary>
     internal const int ClosingHandshakeMilliseconds = 1000;
 
-    /// <summary>Bytes of the smallest congestion window. A smaller one reduces throughput even on loopback.</summary>
+    /// <summary>
+    /// The smallest flow-control window: the bytes of streaming calls to one object that may be in flight. A smaller one reduces throughput
+    /// even on loopback.
+    /// </summary>
     public const int WindowBytesMin = 64 * 1024;
 
-    /// <summary>Bytes of the largest congestion window: 100 Gbit/s over 80 ms. A stream never has more in flight.</summary>
+    /// <summary>
+    /// The largest flow-control window of streaming calls, in bytes: 100 Gbit/s over 80 ms. A stream never has more in flight.
+    /// </summary>
     public const long WindowBytesMax = 1L << 30;
 
     /// <summary>
-    /// The maximum number of threads that are each dedicated to one socket. With more, context switches cost more than polling.
+    /// The maximum number of threads that are each dedicated to one socket. With more threads, the context switches would cost more than
+    /// polling many sockets on one thread.
     /// </summary>
     internal const int ReceiveThreadsMax = 16;
 
@@ -269,7 +279,8 @@ public static class Limits
     internal const int PolledSocketsPerRound = 256;
 
     /// <summary>
-    /// Milliseconds between two checks of whether a draining connection is idle. Polling adds no cost to the path of calls.
+    /// Milliseconds between two checks of whether a draining connection is idle. The connection is polled, so that calls need not report
+    /// when they end.
     /// </summary>
     internal const int DrainPauseMilliseconds = 10;
 

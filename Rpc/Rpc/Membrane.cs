@@ -19,11 +19,11 @@ public sealed class Membrane
     public Membrane(CallInterceptor interceptor) => _interceptor = interceptor ?? throw new ArgumentNullException(nameof(interceptor));
 
     /// <summary>Creates a reference to an object inside, for use outside.</summary>
-    /// <param name="inside">Borrowed.</param>
+    /// <param name="inside">The reference to wrap. It stays valid, and you must still dispose it.</param>
     public Capability ToOutside(Capability inside) => Cross(inside, outward: true);
 
     /// <summary>Creates a reference to an object outside, for use inside.</summary>
-    /// <param name="outside">Borrowed.</param>
+    /// <param name="outside">The reference to wrap. It stays valid, and you must still dispose it.</param>
     public Capability ToInside(Capability outside) => Cross(outside, outward: false);
 
     private Capability Cross(Capability capability, bool outward)

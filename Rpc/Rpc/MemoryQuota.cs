@@ -19,7 +19,7 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
     private long _reported;
     private volatile bool _hasLeft;
 
-    /// <summary>The limit. It can be changed at any time, for example after a login.</summary>
+    /// <summary>The limit in bytes. It can be changed at any time, for example after a login.</summary>
     public long BytesMax
     {
         get => Volatile.Read(ref _bytesMax);
@@ -33,7 +33,8 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
     public Func<bool> IsPreferred { get; init; } = static () => false;
 
     /// <summary>
-    /// The owner of the connection. The shared quota adds up the connections of equal owners. Null if the connection is counted alone.
+    /// The owner of the connection, such as a user's account. When the shared quota is exceeded, it adds up the memory of connections with
+    /// equal owners to choose which to end. Null if the connection is counted alone.
     /// </summary>
     public object? Owner { get; init; }
 
@@ -45,7 +46,7 @@ public sealed class MemoryQuota(long bytesMax, SharedMemoryQuota? shared = null)
     /// <summary>Puts a connection under the quota.</summary>
     /// <param name="end">Ends the connection. Must not be called under a lock.</param>
     /// <exception cref="InvalidOperationException">The quota belongs to another connection.</exception>
-    /// <param name="guard">The guard of that connection.</param>
+    /// <param name="guard">Runs the background work of the connection that enters.</param>
     internal void Enter(Action<CloseReason> end, Guard guard)
     {
         if (Interlocked.CompareExchange(ref _end, end, null) is not null)

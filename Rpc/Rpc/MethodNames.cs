@@ -5,7 +5,7 @@ namespace Wetware.Rpc;
 
 /// <summary>
 /// The names of methods by interface id and ordinal, from the <see cref="RpcInterfaceAttribute"/>s of the loaded assemblies. The attributes
-/// are read at the first request. They are read again only for an unknown method after another assembly was loaded, so a peer that invents
+/// are read at the first lookup. They are read again only for an unknown method after another assembly was loaded, so a peer that invents
 /// ids causes no work.
 /// </summary>
 internal static class MethodNames
@@ -13,7 +13,7 @@ internal static class MethodNames
     private static readonly Lock s_gate = new();
     private static FrozenDictionary<ulong, KnownMethod[]> s_known = FrozenDictionary<ulong, KnownMethod[]>.Empty;
 
-    // The number of assemblies loaded since the first read, and how many of them s_known includes.
+    // s_loaded starts at 1, and increases whenever an assembly is loaded. s_read is its value when s_known was last built.
     private static int s_loaded = 1;
     private static int s_read;
 

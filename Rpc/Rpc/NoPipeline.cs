@@ -1,6 +1,6 @@
 namespace Wetware.Rpc;
 
-/// <summary>The pipeline of results that hold no capabilities.</summary>
+/// <summary>The empty pipeline type of a method whose results hold no capabilities, so nothing can be called before they arrive.</summary>
 public readonly struct NoPipeline : IPipeline<NoPipeline>
 {
     /// <inheritdoc/>

@@ -34,8 +34,8 @@ public sealed class PipelinePath
     public PipelinePath Field(ushort pointerField)
     {
         Invariant.Check(Depth < Limits.PipelineDepthMax);
-        // Only paths from generated accessors are interned beyond one step. Paths from a peer are not, so a peer cannot grow this tree
-        // beyond PipelineFieldsInterned entries.
+        // Generated accessors call this method for every step of a path. For a path from a peer, FromPeer calls it only for the first step,
+        // so a peer can add at most PipelineFieldsInterned entries to the tree of interned paths.
         if (pointerField >= Limits.PipelineFieldsInterned)
         {
             return new PipelinePath(this, pointerField);

@@ -19,7 +19,7 @@ public sealed class ReconnectingCapability : IDisposable
         Capability = Capability.Serve(_relay);
     }
 
-    /// <summary>The capability to call. Borrowed; <see cref="Capability.AddRef"/> keeps it.</summary>
+    /// <summary>The capability to call. This object owns the reference. To keep it longer, call <see cref="Capability.AddRef"/>.</summary>
     public Capability Capability { get; }
 
     /// <summary>Releases the reference.</summary>
@@ -84,7 +84,7 @@ public sealed class ReconnectingCapability : IDisposable
             gone?.Dispose();
         }
 
-        // Every failure to connect counts as disconnected, so that the next call tries again.
+        // A failure to connect counts as disconnected, so that the next call tries again. An RpcException keeps its own type.
         private async Task<Capability> ConnectAsync()
         {
             try

@@ -47,7 +47,9 @@ public readonly struct Request : IDisposable
     }
 
     /// <summary>Sends the request as part of a stream, and drops its results.</summary>
-    /// <param name="cancellationToken">Stops the wait. The request is sent, unless the token was canceled before.</param>
+    /// <param name="cancellationToken">
+    /// Stops the wait for flow control. The request is still sent, unless the token was already canceled when this method was called.
+    /// </param>
     /// <returns>Completes when the next request of the stream may be sent. Fails once any of them has failed.</returns>
     public ValueTask SendStreamingAsync(CancellationToken cancellationToken = default)
     {

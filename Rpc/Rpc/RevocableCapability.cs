@@ -17,7 +17,9 @@ public sealed class RevocableCapability : IDisposable
         Capability = Capability.Serve(_relay);
     }
 
-    /// <summary>The capability to hand out. Borrowed; <see cref="Capability.AddRef"/> keeps it.</summary>
+    /// <summary>
+    /// The capability to hand out. This object owns the reference. To keep it longer, call <see cref="Capability.AddRef"/>.
+    /// </summary>
     public Capability Capability { get; }
 
     /// <summary>Revokes the capability for all holders. Calling it again has no effect.</summary>

@@ -26,7 +26,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
             : null;
     }
 
-    /// <summary>Completes when the connection has ended, with the first reason.</summary>
+    /// <summary>Completes when the connection has ended. If it ended for several reasons, the result is the first.</summary>
     public Task<CloseReason> Closed => _closed.Task;
 
     /// <summary>The number of reads that returned bytes. If it keeps growing, a peer that answers late is busy, not frozen.</summary>
@@ -83,7 +83,10 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         return connection;
     }
 
-    /// <summary>The peer's bootstrap capability. It can be called at once.</summary>
+    /// <summary>
+    /// Requests the peer's bootstrap capability: the first object that the peer offers. You can call it before the peer has answered, and
+    /// must dispose it.
+    /// </summary>
     public Capability Bootstrap()
     {
         var call = OutgoingCall.RentBare();
@@ -114,14 +117,16 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Closes the connection when no call is in progress in either direction. Meanwhile, new calls to the bootstrap capability fail as
-    /// disconnected. Other capabilities still work, because calls in progress may need their callbacks and streams. If the peer holds such
-    /// a capability, the close also waits until the peer has sent nothing for two seconds, because a stream has no call in progress between
-    /// its items.
+    /// disconnected. Other capabilities still work, because calls in progress may need their callbacks and streams. If the peer holds a
+    /// capability of this side other than the bootstrap capability, the close also waits until the peer has sent nothing for two seconds,
+    /// because a stream has no call in progress between its items.
     /// </summary>
-    /// <param name="cancellationToken">The deadline. It closes the connection at once, and does not throw.</param>
+    /// <param name="cancellationToken">
+    /// The deadline. When it is canceled, the connection closes at once, and the task completes without an exception.
+    /// </param>
     public Task DrainAsync(CancellationToken cancellationToken) => DrainByAsync(TimeProvider.System, cancellationToken);
 
-    /// <summary>Like <see cref="DrainAsync"/>, with a clock for the quiet time.</summary>
+    /// <summary>Like <see cref="DrainAsync"/>, with the clock that measures how long the peer has sent nothing.</summary>
     internal async Task DrainByAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         using var deadline = _core.Guard.Register(Dispose, cancellationToken);
@@ -159,7 +164,9 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     /// <summary>Ends the connection. Calls in progress in both directions fail as disconnected.</summary>
     public void Dispose() => Close("this side closed the connection");
 
-    /// <summary>Closes the connection as <see cref="Dispose"/> does. The calls in progress fail with this message.</summary>
+    /// <summary>
+    /// Closes the connection as <see cref="Dispose"/> does. The calls in progress fail with <c>reason</c> as their message.
+    /// </summary>
     public void Close(string reason)
     {
         ArgumentException.ThrowIfNullOrEmpty(reason);

@@ -5,8 +5,8 @@ using Wetware.Core.Text;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// A call failed, on this side or the other. Its type, reason, limit, message and trace are sent over every connection. If a server throws
-/// a <see cref="WetwareException"/>, its callers receive the same <see cref="WetwareException.Reason"/>.
+/// A call failed, on this side or the other. The type, reason, limit, message and remote stack trace reach the caller, even across several
+/// connections. If a server throws a <see cref="WetwareException"/>, its callers receive the same <see cref="WetwareException.Reason"/>.
 /// </summary>
 public sealed class RpcException : WetwareException
 {
@@ -57,7 +57,10 @@ public sealed class RpcException : WetwareException
     /// <summary>The text that is sent: the message, preceded by the reason if the type does not imply it.</summary>
     internal string WireText => Limit is null && Reason == ReasonOf(Type) ? Message : FailureText.Write(Reason, Limit, Message);
 
-    /// <summary>The token that canceled the call, or the call that it was pipelined on. It is not sent.</summary>
+    /// <summary>
+    /// The token that canceled this call, or that canceled an earlier call whose future results this call was made on. The token is not
+    /// sent to peers.
+    /// </summary>
     private CancellationToken Canceler { get; init; }
 
     /// <summary>Converts an exception of a handler to the one that the caller receives.</summary>
@@ -90,8 +93,8 @@ public sealed class RpcException : WetwareException
             : this;
 
     /// <summary>
-    /// A copy without the inner exception and stack trace, which take several KB. It is stored until the peer sends Finish, which may never
-    /// happen.
+    /// A copy without the inner exception and stack trace, which take several KB. The copy is stored until the peer sends its Finish
+    /// message for the call, which may never happen.
     /// </summary>
     internal RpcException WithoutCause() => new(Type, Reason, Limit, Message, RemoteTrace, null);
 

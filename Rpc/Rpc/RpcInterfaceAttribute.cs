@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// The names of a schema's interface and its methods, for traces and metrics. Generated code has one for each interface. It is read only if
-/// <see cref="WetwareTelemetry"/> has a listener.
+/// The names of a schema's interface and its methods, for traces and metrics. Generated code has one for each interface. It is read only
+/// when a name is needed: if <see cref="WetwareTelemetry"/> has a listener, or for <c>CallContext.MethodName</c>.
 /// </summary>
 /// <param name="id">The id of the interface.</param>
 /// <param name="name">Its name in the schema, with its scopes.</param>

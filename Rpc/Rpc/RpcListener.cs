@@ -23,7 +23,9 @@ public sealed class RpcListener : IDisposable
     public EndPoint EndPoint { get; }
 
     /// <summary>Starts to listen.</summary>
-    /// <param name="endPoint">An address and port (0 chooses one), or a path. The socket file of a dead process is replaced.</param>
+    /// <param name="endPoint">
+    /// An IP address and port (0 chooses a free port), or the path of a Unix socket. The socket file of a dead process is replaced.
+    /// </param>
     /// <exception cref="SocketException">The address is in use, or does not belong to this host.</exception>
     public static RpcListener Listen(EndPoint endPoint)
     {
@@ -98,7 +100,9 @@ public sealed class RpcListener : IDisposable
     }
 
     /// <summary>Stops listening, and drains the connections of <see cref="ServeAsync"/> (<see cref="RpcConnection.DrainAsync"/>).</summary>
-    /// <param name="cancellationToken">The deadline. It closes the remaining connections, and does not throw.</param>
+    /// <param name="cancellationToken">
+    /// The deadline. When it is canceled, the remaining connections are closed, and the task completes without an exception.
+    /// </param>
     public Task DrainAsync(CancellationToken cancellationToken)
     {
         _isDraining = true;
@@ -106,7 +110,10 @@ public sealed class RpcListener : IDisposable
         return _connections.DrainAsync(cancellationToken);
     }
 
-    /// <summary>Stops listening. That ends <see cref="ServeAsync"/> with its connections. Other accepted sockets stay open.</summary>
+    /// <summary>
+    /// Stops listening. That ends <see cref="ServeAsync"/> and closes its connections. Sockets that you got from <c>AcceptAsync</c> stay
+    /// open.
+    /// </summary>
     public void Dispose()
     {
         _socket.Dispose();

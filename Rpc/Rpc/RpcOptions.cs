@@ -13,7 +13,8 @@ public sealed record RpcOptions
     public static RpcOptions Inline { get; } = new() { RunContinuationsAsynchronously = false };
 
     /// <summary>
-    /// The capability that the peer receives as bootstrap capability; null for none. Borrowed: the connection adds a reference.
+    /// The first object that this side offers to the peer (its bootstrap capability); null for none. The connection adds its own reference,
+    /// so you must still dispose yours.
     /// </summary>
     public Capability? Bootstrap { get; init; }
 
@@ -26,7 +27,10 @@ public sealed record RpcOptions
     /// <summary>The maximum bytes of the peer's calls in progress. Above this limit, the peer's further calls wait.</summary>
     public long InboundCallBytesMax { get; init; } = Limits.InboundCallBytesMax;
 
-    /// <summary>The maximum bytes of the peer's waiting calls. Above this limit, the peer's further calls fail as overloaded.</summary>
+    /// <summary>
+    /// The maximum bytes of the peer's calls that wait to start, because <c>InboundCallBytesMax</c> or <c>SendQueueBytesMax</c> is
+    /// exceeded. Above this limit, the peer's further calls fail as overloaded.
+    /// </summary>
     public long WaitingCallBytesMax { get; init; } = Limits.WaitingCallBytesMax;
 
     /// <summary>
@@ -39,8 +43,8 @@ public sealed record RpcOptions
     public int OutstandingCallsMax { get; init; } = Limits.OutstandingCallsMax;
 
     /// <summary>
-    /// The maximum number of the peer's open calls. A call is open until the peer sends Finish, unless its answer needs none. One more ends
-    /// the connection.
+    /// The maximum number of the peer's open calls. A call is open until the peer releases it with a Finish message, unless the answer said
+    /// that no Finish is needed. One more call ends the connection.
     /// </summary>
     public int PeerCallsMax { get; init; } = Limits.PeerCallsMax;
 
@@ -72,8 +76,8 @@ public sealed record RpcOptions
     public CallPace? Pace { get; init; }
 
     /// <summary>
-    /// Whether code after the await of an answer or of a stream's window runs on the thread pool. If false, it runs on the receiving
-    /// thread, which saves a thread switch per call. While it runs there, that thread receives nothing: the code must not
+    /// Whether code that continues after awaiting an answer, or after awaiting a streaming call, runs on the thread pool. If false, it runs
+    /// on the receiving thread, which saves a thread switch per call. While it runs there, that thread receives nothing: the code must not
     /// loop or block. If it blocks for another answer, it may never continue.
     /// </summary>
     public bool RunContinuationsAsynchronously { get; init; } = true;
@@ -81,14 +85,14 @@ public sealed record RpcOptions
     /// <summary>
     /// A socket gets its own receiving thread while the process has fewer such threads than this. Otherwise the socket shares a thread with
     /// others. A thread of its own saves a system call for each message, and keeps a slow handler from delaying other connections. The
-    /// connections of a Wetware node or client do not count, because each has its own threads.
+    /// threads of a Wetware node or client do not count, because each node or client has its own set of threads.
     /// </summary>
     public int ReceiveThreadsMax { get; init; } = Limits.ReceiveThreadsMax;
 
     /// <summary>
-    /// How long the peer may send nothing while calls of this side wait for it. Then the connection ends, and the calls fail as
-    /// disconnected. A call may take longer: while a call waits, the connection pings the peer. Null for no limit. Set it on both sides: a
-    /// side that has it also sends keep-alives while a long message arrives.
+    /// How long the peer may send nothing while calls of this side wait for it. After this time, the connection ends, and the calls fail as
+    /// disconnected. A call may take longer than this: while it waits, the connection pings the peer, and the replies end the silence. Null
+    /// for no limit. Set it on both sides: a side that has it also sends keep-alives while a long message arrives.
     /// </summary>
     public TimeSpan? SilenceMax { get; init; }
 
@@ -101,8 +105,8 @@ public sealed record RpcOptions
     public bool SendTraces { get; init; }
 
     /// <summary>
-    /// The activity for calls of the peer that carry no trace context; null if such calls start new traces. For a peer without tracing,
-    /// such as a sandboxed program.
+    /// The parent tracing activity for calls of the peer that carry no trace context; null if such calls start new traces. For a peer
+    /// without tracing, such as a sandboxed program.
     /// </summary>
     public Activity? Origin { get; init; }
 

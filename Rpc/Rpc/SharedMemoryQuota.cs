@@ -5,8 +5,8 @@ namespace Wetware.Rpc;
 /// <summary>
 /// Limits the total memory that the peers of several connections can make this process hold. When the limit is exceeded, connections are
 /// grouped by owner, such as an account, and the largest connection of the largest group is ended. So owners that use little memory can
-/// continue. Three quarters of the limit are reserved for preferred connections: while those stay within the reserve, only other
-/// connections are ended. Safe for concurrent use.
+/// continue. Three quarters of the limit are reserved for preferred connections (see <c>MemoryQuota.IsPreferred</c>): while those stay
+/// within the reserve, only other connections are ended. Safe for concurrent use.
 /// </summary>
 /// <param name="bytesMax">The limit in bytes.</param>
 public sealed class SharedMemoryQuota(long bytesMax)
@@ -16,15 +16,16 @@ public sealed class SharedMemoryQuota(long bytesMax)
     private readonly Dictionary<Action<string>, (Func<bool> IsPreferred, object Owner)> _traits = [];
     private long _bytes;
 
-    /// <summary>The limit.</summary>
+    /// <summary>The limit in bytes.</summary>
     public long BytesMax => bytesMax;
 
-    /// <summary>The bytes that the peers hold now.</summary>
+    /// <summary>The bytes that this process currently holds for all the peers.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Adds a connection.</summary>
     /// <param name="part">
-    /// Ends the connection for a reason, on another thread. The delegate is also the connection's key in this class.
+    /// Ends the connection, on another thread. Its argument is the text of the close reason. The delegate is also the connection's key in
+    /// this class.
     /// </param>
     /// <param name="isPreferred">Returns whether the connection can use the reserved three quarters.</param>
     /// <param name="owner">Connections with equal owners count together; null if it counts alone.</param>

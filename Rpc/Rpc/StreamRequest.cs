@@ -9,7 +9,7 @@ public struct StreamRequest<TParams> : IDisposable
 {
     private readonly Request _request;
 
-    /// <summary>Wraps a request of this method. Generated clients call this.</summary>
+    /// <summary>Wraps an untyped request to a streaming method. Generated clients call this.</summary>
     public StreamRequest(Request request)
     {
         _request = request;
@@ -20,7 +20,9 @@ public struct StreamRequest<TParams> : IDisposable
     public TParams Params;
 
     /// <summary>Sends the request at once.</summary>
-    /// <param name="cancellationToken">Stops the wait. The request is sent, unless the token was canceled before.</param>
+    /// <param name="cancellationToken">
+    /// Stops the wait for flow control. The request is still sent, unless the token was already canceled when this method was called.
+    /// </param>
     /// <returns>Completes when the next request of the stream may be sent. Fails once any of them has failed.</returns>
     public readonly ValueTask SendAsync(CancellationToken cancellationToken = default) => _request.SendStreamingAsync(cancellationToken);
 

@@ -4,8 +4,8 @@ using Wetware.Capnp;
 namespace Wetware.Rpc;
 
 /// <summary>
-/// The answer to a call, which may not have arrived yet. Await it for the results, which are valid until it is disposed;
-/// disposing it earlier cancels the call. <see cref="Pipeline"/> calls capabilities in the results before they arrive.
+/// The answer to a call, which may not have arrived yet. Await it for the results, which are valid until the answer is disposed;
+/// disposing it before they arrive cancels the call. Use <see cref="Pipeline"/> to call capabilities in the results before they arrive.
 /// </summary>
 /// <typeparam name="TResults">The reader of the results.</typeparam>
 /// <typeparam name="TPipeline">The capabilities that can be called before the results arrive.</typeparam>

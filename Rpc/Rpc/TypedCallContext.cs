@@ -12,7 +12,7 @@ public struct CallContext<TParams, TResults>
     private TResults _results;
     private bool _hasResults;
 
-    /// <summary>Wraps a call of this method. Generated dispatchers call this.</summary>
+    /// <summary>Wraps an untyped call whose parameters and results have these types. Generated dispatchers call this.</summary>
     public CallContext(CallContext untyped)
     {
         ArgumentNullException.ThrowIfNull(untyped);
@@ -25,7 +25,7 @@ public struct CallContext<TParams, TResults>
         Params = untyped.ReadParams<TParams>();
     }
 
-    /// <summary>The call without types. It offers cancellation, tail calls and early release.</summary>
+    /// <summary>The call without types. It offers cancellation, tail calls, and freeing the parameters before the call ends.</summary>
     public CallContext Untyped { get; }
 
     /// <summary>The parameters. Their capabilities are borrowed: <see cref="Capability.AddRef"/> keeps one beyond the call.</summary>

@@ -15,7 +15,7 @@ public struct Request<TParams, TResults, TPipeline> : IDisposable
 {
     private readonly Request _request;
 
-    /// <summary>Wraps a request of this method. Generated clients call this.</summary>
+    /// <summary>Wraps an untyped request whose parameters and results have these types. Generated clients call this.</summary>
     public Request(Request request)
     {
         _request = request;
@@ -30,7 +30,10 @@ public struct Request<TParams, TResults, TPipeline> : IDisposable
     public readonly Answer<TResults, TPipeline> Send(CancellationToken cancellationToken = default) =>
         new(_request.Send(cancellationToken));
 
-    /// <summary>Sends the request as the tail call of <paramref name="call"/>. Return from the handler afterwards.</summary>
+    /// <summary>
+    /// Sends the request as the tail call of <paramref name="call"/>: the results of this request become the results of that call. Return
+    /// from the handler afterwards.
+    /// </summary>
     public readonly void SendAsTailOf(CallContext call)
     {
         ArgumentNullException.ThrowIfNull(call);

@@ -15,7 +15,8 @@ internal sealed record InputFile(AdditionalText Text, string Namespace, string A
     public ProjectSchema Item => new(FullPath, Namespace, Access, ImportFolders);
 
     /// <summary>
-    /// The build separates the folders by '|', because a semicolon starts a comment in the compiler's configuration file.
+    /// The import folders, resolved against the project's folder. The build separates them by '|', because a semicolon starts a comment in
+    /// the .editorconfig file through which MSBuild passes metadata to the C# compiler.
     /// </summary>
     private string[] ImportFolders =>
         [.. ImportPath.Split('|', StringSplitOptions.RemoveEmptyEntries).Select(folder => Path.Combine(ProjectFolder, folder))];

@@ -8,7 +8,7 @@ using Wetware.Compiler.Request;
 namespace Wetware.SourceGenerator;
 
 /// <summary>
-/// Generates the C# of a project's Cap'n Proto schemas inside the compiler. Editing C# code does not make the generator run again.
+/// Generates the C# of a project's Cap'n Proto schemas inside the C# compiler. Editing C# code does not make the generator run again.
 /// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class SchemaGenerator : IIncrementalGenerator

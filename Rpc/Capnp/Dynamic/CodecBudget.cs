@@ -6,7 +6,8 @@ namespace Wetware.Capnp.Dynamic;
 /// before it is allocated, even if a later value replaces it.
 /// </summary>
 /// <param name="bytesMax">
-/// The limit for bytes, and for steps. A step is a unit of work, about the time needed to process one byte of text.
+/// The limit on the bytes allocated. The same number is a separate limit on the steps. A step is a unit of work, about the time needed to
+/// process one byte of text.
 /// </param>
 internal sealed class CodecBudget(long bytesMax)
 {

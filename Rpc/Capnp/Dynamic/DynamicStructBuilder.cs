@@ -84,7 +84,7 @@ public readonly struct DynamicStructBuilder
         return Raw.GetPointer(field.Offset);
     }
 
-    /// <summary>Makes a new struct in a field, or returns the group.</summary>
+    /// <summary>Makes a new struct in a field. If the field is a group, returns that group with its content unchanged.</summary>
     public DynamicStructBuilder InitStruct(FieldSchema field)
     {
         var type = TypeOf(field);

@@ -42,7 +42,7 @@ public sealed class FieldSchema
     /// <summary>Its name.</summary>
     public string Name { get; }
 
-    /// <summary>The position in the schema's source.</summary>
+    /// <summary>The field's position among its sibling fields, in the order in which the source file declares them.</summary>
     public int CodeOrder { get; }
 
     /// <summary>The union tag that selects this field; null if the field is not in a union.</summary>
@@ -54,13 +54,15 @@ public sealed class FieldSchema
     /// <summary>The field's type. Type parameters in it are not replaced by their arguments.</summary>
     public TypeSchema Type { get; }
 
-    /// <summary>The offset in units of the field's size.</summary>
+    /// <summary>
+    /// The offset in the struct's data section, in units of the field's size. For a pointer field, the index in the pointer section.
+    /// </summary>
     public int Offset { get; }
 
-    /// <summary>The default of a scalar.</summary>
+    /// <summary>The bits of a scalar field's default value, right-aligned.</summary>
     public ulong DefaultBits { get; }
 
-    /// <summary>The default of a pointer; null if it has none.</summary>
+    /// <summary>The default value of a pointer field; a null pointer if it has none.</summary>
     public PointerReader DefaultPointer => _defaultPointer;
 
     /// <summary>The annotations.</summary>

@@ -7,11 +7,11 @@ using Wetware.Core;
 namespace Wetware.Capnp.Dynamic;
 
 /// <summary>
-/// Collects the output for one message. Invariant: it never has more bytes than the limit. Its buffers together take at most about twice
-/// the limit.
+/// Collects the output for one message. Invariant: it never has more bytes than the limit. All the buffers that it allocates as it grows
+/// together take at most about twice the limit.
 /// </summary>
 /// <param name="bytesMax">The limit. A write beyond it throws <see cref="SchemaException"/>.</param>
-/// <param name="subject">What the bytes are, for the error.</param>
+/// <param name="subject">What the error message calls the output, such as "the message".</param>
 internal sealed class LimitedOutput(long bytesMax, string subject = CodecBudget.TextSubject) : IBufferWriter<byte>
 {
     /// <summary>Extra buffer space beyond the limit, in bytes, for writers that request more than they use.</summary>

@@ -11,7 +11,7 @@ internal static class ScalarText
     public static string Short(string word) =>
         (word.Length <= ShortCharacters ? word : word[..ShortCharacters] + "...").ReplaceLineEndings(" ");
 
-    /// <summary>The bits of a number.</summary>
+    /// <summary>Parses a number of the given type, and returns its bits, right-aligned.</summary>
     /// <exception cref="SchemaException">The text is not a number, or out of range.</exception>
     public static ulong Parse(string text, TypeKind kind) =>
         kind switch
@@ -72,7 +72,7 @@ internal static class ScalarText
         throw new SchemaException($"'{Short(text)}' is out of range for its type");
     }
 
-    // Parse the exact type. A conversion from double would round twice.
+    // Parse directly as a float. A conversion from double would round twice.
     private static float Single(string text) =>
         float.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) && float.IsFinite(value)
             ? value

@@ -57,7 +57,10 @@ public sealed class SchemaRegistry
     /// <summary>A declaration by id; null if there is none.</summary>
     public NodeSchema? Find(ulong id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>A declaration by its name within its file, such as <c>Person.PhoneNumber</c>. Returns the first match.</summary>
+    /// <summary>
+    /// A declaration by its name within its file, such as <c>Person.PhoneNumber</c>. If several files declare the name, returns the
+    /// declaration that was loaded first. Null if there is none.
+    /// </summary>
     public NodeSchema? Find(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>A struct by its name within its file.</summary>

@@ -58,6 +58,6 @@ public sealed class StructSchema : NodeSchema
     /// <summary>A field by name; null if there is none.</summary>
     public FieldSchema? FindField(string name) => _byName.GetValueOrDefault(name);
 
-    /// <summary>The member of the union with a tag; null if the tag is unknown.</summary>
+    /// <summary>The member of the union that the given tag selects; null if the tag is unknown.</summary>
     public FieldSchema? FindMember(ushort tag) => _byTag.GetValueOrDefault(tag);
 }

@@ -73,7 +73,7 @@ public sealed class TypeSchema
 
     internal static TypeSchema OfGroup(SchemaRegistry registry, ulong id) => new(TypeKind.Struct, registry, id);
 
-    /// <summary>Replaces type parameters by their types.</summary>
+    /// <summary>Returns this type with each type parameter replaced by the type that <c>context</c> binds it to.</summary>
     public TypeSchema Resolve(Brand context)
     {
         ArgumentNullException.ThrowIfNull(context);

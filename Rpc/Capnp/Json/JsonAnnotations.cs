@@ -33,7 +33,7 @@ internal static class JsonAnnotations
     }
 
     /// <summary>
-    /// The discriminator (the JSON property that names the active member) of the union in a field's value. As in C++, the tag's name
+    /// The discriminator (the JSON property that names the active member) of the union in a field's value. As in C++, that property's name
     /// defaults to the field's name only if the union is flattened.
     /// </summary>
     public static JsonDiscriminator? DiscriminatorOf(FieldSchema field, StructSchema schema) =>

@@ -7,8 +7,8 @@ namespace Wetware.Capnp.Json;
 
 /// <summary>
 /// Converts messages to JSON and back like the C++ implementation: 64-bit numbers, infinities and NaN are strings, data is an array of
-/// numbers, null pointers are omitted. The annotations of json.capnp apply, and its <c>Value</c> is any JSON.
-/// Capabilities and AnyPointer have no JSON form.
+/// numbers, null pointers are omitted. The annotations of json.capnp apply, and a field of that schema's type <c>Value</c> holds arbitrary
+/// JSON. Capabilities and AnyPointer have no JSON form.
 /// </summary>
 public static class JsonCodec
 {
@@ -22,7 +22,7 @@ public static class JsonCodec
     /// <param name="value">The struct.</param>
     /// <param name="output">Receives UTF-8.</param>
     /// <param name="indented">Whether each value has its own line.</param>
-    /// <param name="bytesMax">The limit for the text, up to <see cref="Limits.CodecBytesMax"/>.</param>
+    /// <param name="bytesMax">The maximum size of the JSON in bytes, up to <see cref="Limits.CodecBytesMax"/>.</param>
     /// <exception cref="DecodeException">The message is malformed.</exception>
     /// <exception cref="SchemaException">A value has no JSON form or is nested too deeply, or the text would exceed the limit.</exception>
     public static void Encode(
@@ -39,7 +39,9 @@ public static class JsonCodec
     /// <summary>Reads a struct. Properties that the schema does not know are ignored.</summary>
     /// <param name="utf8">One JSON object.</param>
     /// <param name="target">A new struct, which is filled.</param>
-    /// <param name="bytesMax">The limit for the text and for the message, up to <see cref="Limits.CodecBytesMax"/>.</param>
+    /// <param name="bytesMax">
+    /// The maximum size in bytes of the JSON, and of the message built from it, up to <see cref="Limits.CodecBytesMax"/>.
+    /// </param>
     /// <exception cref="SchemaException">The input is not JSON, does not match the schema, or exceeds the limit.</exception>
     public static void Decode(ReadOnlyMemory<byte> utf8, DynamicStructBuilder target, long bytesMax = Limits.TextBytesMax)
     {

@@ -118,7 +118,7 @@ internal sealed class JsonDecoder(CodecBudget budget)
         var type = target.TypeOf(field);
         if (json.ValueKind == JsonValueKind.Null && !(type.Kind == TypeKind.Struct && JsonValues.Describes(type.Struct)))
         {
-            // Null means that the member is active and has no value.
+            // JSON null sets no value. If the field is a member of a union, it still becomes the active member.
             if (field.Discriminant is { } tag)
             {
                 target.Raw.SetUInt16(target.Schema.DiscriminantOffset, tag);

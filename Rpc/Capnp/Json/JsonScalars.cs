@@ -31,7 +31,10 @@ internal static class JsonScalars
     /// <summary>The name of a property, which must be valid Unicode.</summary>
     public static string Name(JsonProperty property) => Decode(property, static named => named.Name);
 
-    /// <summary>Bytes, as an array of numbers or as a Base64 or hex string if the field has that annotation.</summary>
+    /// <summary>
+    /// Reads bytes from an array of numbers or from a string. A string is hexadecimal if the field has the hex annotation, and otherwise
+    /// Base64.
+    /// </summary>
     public static byte[] Data(JsonElement json, FieldSchema field)
     {
         if (json.ValueKind == JsonValueKind.String)

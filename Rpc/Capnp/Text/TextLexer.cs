@@ -109,7 +109,9 @@ internal struct TextLexer(string text)
         }
     }
 
-    /// <summary>Moves past the closing bracket of a list and counts its elements.</summary>
+    /// <summary>
+    /// Skips from just after a list's opening bracket to just after its closing bracket, and returns the number of elements.
+    /// </summary>
     public int SkipElements()
     {
         if (TryTake(']'))

@@ -6,7 +6,8 @@ namespace Wetware.Capnp.Text;
 internal ref struct TextParser(string text, CodecBudget budget)
 {
     /// <summary>
-    /// The number of skipped characters that cost one step of the budget. A character is skipped once for each list that encloses it.
+    /// The parser scans each list ahead to count its elements. This many scanned characters cost one step of the work budget. A character
+    /// is scanned once for each list that encloses it.
     /// </summary>
     private const int StepCharacters = 16;
 

@@ -20,7 +20,7 @@ internal sealed class TextPrinter(LimitedOutput output, CodecBudget budget)
         var separator = ""u8;
         foreach (var field in value.Schema.Fields)
         {
-            // The union member with tag 0 is the default one, so it is omitted if it has no value.
+            // The union member with tag 0 is the default one, so it is omitted if it is a null pointer.
             var isShown = field.Discriminant is null
                 ? value.Has(field)
                 : ReferenceEquals(which, field) && (field.Discriminant != 0 || value.Has(field));

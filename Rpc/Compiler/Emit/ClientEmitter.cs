@@ -100,7 +100,8 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
         EmitShortForm(method, generic, types, answer);
     }
 
-    // Writes a shorthand method, which takes the parameters as arguments and sends the request, if they can all be passed by value.
+    // Writes a shorthand method, which takes the parameters as arguments and sends the request, unless a parameter is a list, a struct or
+    // an AnyPointer, or the method takes a named struct in place of a parameter list.
     private void EmitShortForm(InterfaceMethod method, MethodGenerics generic, TypeNames types, string answer)
     {
         var parameters = symbols[method.Method.ParamsId];

@@ -10,7 +10,7 @@ namespace Wetware.Compiler.Emit;
 internal static class CodeGenerator
 {
     /// <summary>Generates one C# file for each requested schema.</summary>
-    /// <param name="request">The framed CodeGeneratorRequest.</param>
+    /// <param name="request">The encoded CodeGeneratorRequest, with its segment table.</param>
     /// <param name="options">Namespaces and accessibility.</param>
     /// <exception cref="RequestException">The request is invalid. The message explains the error.</exception>
     public static IReadOnlyList<GeneratedFile> Generate(ReadOnlyMemory<byte> request, Options options)
@@ -28,7 +28,7 @@ internal static class CodeGenerator
         return files;
     }
 
-    // Returns the path of the generated file. Rejects a schema path with "..", which could leave the output folder.
+    // Returns the path of the generated file. A schema path with ".." could leave the output folder, so only its file name is used.
     private static string OutputPath(string path)
     {
         var relative = path.TrimStart('/');

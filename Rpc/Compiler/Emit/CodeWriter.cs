@@ -30,7 +30,7 @@ internal sealed class CodeWriter
         _text.Append('\n');
     }
 
-    /// <summary>Inserts an empty line before the next one, unless that one is the first or the end of its block.</summary>
+    /// <summary>Inserts an empty line before the next one, unless the next line is the first in its block or closes the block.</summary>
     public void Blank() => _blankWanted = true;
 
     /// <summary>Writes a line with the constraints of its type parameters, and opens a block.</summary>
@@ -69,7 +69,7 @@ internal sealed class CodeWriter
         Blank();
     }
 
-    /// <summary>Writes a summary: the schema's comment, or the given text if there is none.</summary>
+    /// <summary>Writes a summary: <c>comment</c>, which comes from the schema, or <c>summary</c> if the schema has no comment.</summary>
     public void Summary(string summary, string? comment = null)
     {
         var text = string.IsNullOrWhiteSpace(comment) ? summary : comment.Trim();

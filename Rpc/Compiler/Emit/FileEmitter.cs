@@ -49,10 +49,10 @@ internal sealed class FileEmitter(SymbolTable symbols, SchemaNode file, string a
     }
 
     /// <summary>
-    /// Emits an <c>RpcInterface</c> attribute for each interface in a declaration. It gives traces the names of the interface and its
-    /// methods.
+    /// Emits an <c>RpcInterface</c> attribute for each interface in a declaration. Tracing takes the names of the interface and its methods
+    /// from that attribute.
     /// </summary>
-    /// <returns>Whether there are any.</returns>
+    /// <returns>Whether any attribute was written.</returns>
     private bool Names(Symbol symbol)
     {
         var node = symbol.Node;

@@ -9,7 +9,9 @@ namespace Wetware.Compiler.Emit;
 /// </summary>
 internal static class Inheritance
 {
-    /// <summary>All base interfaces, each once, in the order of the schema's text, and after their own base interfaces.</summary>
+    /// <summary>
+    /// All direct and indirect base interfaces, each once, in the order of the schema's text. Each comes after its own base interfaces.
+    /// </summary>
     public static IReadOnlyList<(Symbol Interface, SchemaBrand Brand)> Of(SymbolTable symbols, Symbol symbol)
     {
         var found = new List<(Symbol Interface, SchemaBrand Brand)>();

@@ -18,13 +18,13 @@ internal sealed record InterfaceMethod
     /// <summary>The name of the client's method that fills in and sends the request. The server's method has the suffix Async.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The client's method that starts a request.</summary>
+    /// <summary>The name of the client's method that creates a request for the caller to fill in.</summary>
     public required string Request { get; init; }
 
-    /// <summary>The server's method.</summary>
+    /// <summary>The name of the server's method.</summary>
     public required string Handler { get; init; }
 
-    /// <summary>Whether the interface itself declares the method.</summary>
+    /// <summary>Whether the interface declares the method itself, rather than inheriting it.</summary>
     public required bool IsOwn { get; init; }
 
     /// <summary>

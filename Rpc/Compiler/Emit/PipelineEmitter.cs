@@ -62,8 +62,8 @@ internal sealed class PipelineEmitter(CodeWriter code, SymbolTable symbols, Symb
         return false;
     }
 
-    // Whether a field counts as a capability. An unconstrained AnyPointer may be one, but it is treated so only in the structs of methods,
-    // because only those are certain to be used with the RPC runtime.
+    // Whether a field counts as a capability. An unconstrained AnyPointer may be one, but it counts only in the structs that a method's
+    // parameter or result list declares, because only those structs are certain to be used with the RPC runtime.
     private static bool IsCapability(SchemaType type, Symbol holder) =>
         type.Kind == TypeKind.Interface
         || (

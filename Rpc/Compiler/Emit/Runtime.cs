@@ -3,7 +3,7 @@ using Wetware.Compiler.Naming;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>The names of the runtime's types and methods in generated code.</summary>
+/// <summary>The names by which generated code refers to the types and methods of Wetware.Capnp and Wetware.Rpc.</summary>
 internal static class Runtime
 {
     public const string Capnp = "global::Wetware.Capnp";

@@ -2,14 +2,14 @@ using Wetware.Compiler.Naming;
 
 namespace Wetware.Compiler.Emit;
 
-/// <summary>Writes the interface that a class implements to serve an interface of the schema.</summary>
+/// <summary>Writes the C# interface <c>IServer</c>, which a class implements to serve an interface of the schema.</summary>
 internal sealed class ServerEmitter(CodeWriter code, SymbolTable symbols, Symbol symbol, IReadOnlyList<InterfaceMethod> methods)
 {
     private const string ValueTask = "global::System.Threading.Tasks.ValueTask";
 
     public void Emit()
     {
-        // A server does not know the caller's arguments for a method's own type parameters, so they are AnyPointer.
+        // A server does not know the caller's type arguments for a method's own type parameters, so it sees them as AnyPointer.
         var types = new TypeNames(symbols, symbol, View.Pair);
         var self = "IServer" + TypeNames.ParameterList(symbol, View.Pair);
         var above = Inheritance.Of(symbols, symbol);

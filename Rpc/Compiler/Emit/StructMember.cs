@@ -10,7 +10,7 @@ internal sealed record StructMember
     /// <summary>The name of the property in the reader and the builder.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The name of the value in <c>Which</c>.</summary>
+    /// <summary>The name of the field's value in the generated enum <c>Which</c>; empty if the field is not in a union.</summary>
     public required string Tag { get; init; }
 
     /// <summary>The name of the property that tells whether the pointer is set.</summary>

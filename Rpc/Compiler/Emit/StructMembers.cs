@@ -9,7 +9,8 @@ internal static class StructMembers
     private static readonly string[] Reserved = ["Reader", "Builder", "Pipeline", "Raw", "Which", "AsReader", .. SymbolTable.ObjectMembers];
 
     /// <summary>
-    /// The members in the order of the schema's text. The names of properties are assigned first, then the derived names.
+    /// The members in the order of the schema's text. The names of properties are assigned first, then the names with a prefix such as Has
+    /// or Set. So in a clash, the property keeps its name.
     /// </summary>
     public static IReadOnlyList<StructMember> Of(Symbol symbol)
     {

@@ -10,13 +10,13 @@ namespace Wetware.Compiler.Emit;
 /// <param name="view">The kind of that C# type.</param>
 internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
 {
-    /// <summary>The type parameters of the current method, by index, without the suffixes Reader and Builder.</summary>
+    /// <summary>The type parameters of the method that is being generated, by index, without the suffixes Reader and Builder.</summary>
     public IReadOnlyList<string> MethodParameters { get; init; } = [];
 
     /// <summary>The C# type parameter list of a declaration, such as <c>&lt;TKey, TValue&gt;</c>; empty if there are none.</summary>
     public static string ParameterList(Symbol symbol, View view) => List(Parameters(symbol, view).Select(one => one.Name));
 
-    /// <summary>The constraints on those parameters, one clause each.</summary>
+    /// <summary>The constraints on a declaration's C# type parameters, one <c>where</c> clause each.</summary>
     public static IEnumerable<string> Constraints(Symbol symbol, View view) =>
         Parameters(symbol, view).Select(one => Constraint(one.Name, one.Side));
 
@@ -71,7 +71,9 @@ internal sealed class TypeNames(SymbolTable symbols, Symbol self, View view)
     public string Reference(ulong id, SchemaBrand brand, View wanted) =>
         NameOf(symbols[id], wanted) + Arguments(symbols[id], brand, wanted);
 
-    /// <summary>The pipeline of a struct type.</summary>
+    /// <summary>
+    /// The C# name of a struct's generated Pipeline type, which exposes the capabilities in results that have not arrived.
+    /// </summary>
     public string PipelineOf(SchemaType type) =>
         $"{symbols[type.TypeId].FullName}.Pipeline{Arguments(symbols[type.TypeId], type.Brand, View.Reader)}";
 

@@ -26,7 +26,9 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
         return union.Pointers[_pointers++];
     }
 
-    /// <summary>Takes the tightest fit in any slot, or else grows the first slot that can grow, or else adds a slot.</summary>
+    /// <summary>
+    /// Allocates a data field. Takes the tightest fit in any slot, or else grows the first slot that can grow, or else adds a slot.
+    /// </summary>
     public int AddData(int size)
     {
         Join();
@@ -42,7 +44,7 @@ internal sealed class MemberSpace(UnionSpace union) : ISpace
     }
 
     /// <exception cref="NotSupportedException">
-    /// Versions of the reference compiler (<c>capnp</c>) disagree about this layout, so that compiler refuses the schema.
+    /// Versions of the reference compiler (<c>capnp</c>) disagree about this layout, and so <c>capnp</c> itself refuses the schema.
     /// </exception>
     public bool TryGrow(int size, int offset, int doublings)
     {

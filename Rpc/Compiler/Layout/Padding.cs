@@ -10,10 +10,11 @@ internal sealed class Padding
 {
     public const int WordSize = 6;
 
-    // Invariant: a gap is the second half of a larger slot, so its offset is odd. Zero means that there is none.
+    // The offset of the gap of each size, in units of that size. Invariant: a gap is the second half of a larger slot, so its offset is
+    // odd. Zero means that there is none.
     private readonly int[] _gaps = new int[WordSize];
 
-    /// <summary>The size of the smallest gap that can hold a field.</summary>
+    /// <summary>The size of the smallest gap that can hold a field of the given size; null if there is none.</summary>
     public int? Fit(int size) => Array.FindIndex(_gaps, size, gap => gap != 0) is >= 0 and var found ? found : null;
 
     public int? Take(int size)

@@ -3,7 +3,7 @@ namespace Wetware.Compiler.Model;
 /// <summary>A field or group of a struct. A field that is not a group is a slot.</summary>
 internal sealed class SchemaField
 {
-    /// <summary>The discriminant of a field outside unions.</summary>
+    /// <summary>The discriminant (union tag) of a field that is not in a union.</summary>
     public const ushort NoDiscriminant = 0xffff;
 
     public required string Name { get; init; }
@@ -27,7 +27,8 @@ internal sealed class SchemaField
     public SchemaValue Default { get; init; } = SchemaValue.Void;
 
     /// <summary>
-    /// Whether the schema's text states the default. Only the schema compiler sets this; it is not read from a CodeGeneratorRequest.
+    /// Whether the schema's text states the default. It is set only when the field was compiled from that text, and is false if the field
+    /// was read from a CodeGeneratorRequest.
     /// </summary>
     public bool StatesDefault { get; init; }
 

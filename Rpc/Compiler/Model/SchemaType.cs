@@ -16,14 +16,14 @@ internal sealed record SchemaType(TypeKind Kind)
     }
 
     /// <summary>
-    /// The number of types and scopes that a request needs to encode this type. Repeated parts are shared in memory, so even a small object
-    /// can have far too many parts to enumerate.
+    /// The number of types and scopes that a CodeGeneratorRequest needs to encode this type. Repeated parts are shared in memory, so even a
+    /// small object can have far too many parts to enumerate.
     /// </summary>
     public long Size => 1 + _element.Size + Brand.Size;
 
     public int Depth => 1 + Math.Max(_element.Depth, Brand.Depth);
 
-    /// <summary>The declaration of an enum, struct or interface type.</summary>
+    /// <summary>The id of the declaration of an enum, struct or interface type.</summary>
     public ulong TypeId { get; init; }
 
     /// <summary>The type arguments of <see cref="TypeId"/> and its enclosing declarations.</summary>
@@ -32,10 +32,10 @@ internal sealed record SchemaType(TypeKind Kind)
     /// <summary>The kind of AnyPointer.</summary>
     public AnyKind Any { get; init; }
 
-    /// <summary>For <see cref="AnyKind.Parameter"/>: the declaration of the type parameter.</summary>
+    /// <summary>For <see cref="AnyKind.Parameter"/>: the id of the declaration that introduces the type parameter.</summary>
     public ulong ParameterScope { get; init; }
 
-    /// <summary>The position among that declaration's parameters, or among the method's.</summary>
+    /// <summary>For a type parameter: its position among the type parameters of its declaration or method.</summary>
     public int ParameterIndex { get; init; }
 
     /// <summary>Whether a value of this type is in the pointer section.</summary>

@@ -29,7 +29,7 @@ internal sealed record SchemaValue(TypeKind Kind, ulong Bits, byte[]? Bytes)
         return message.GetSegmentBytes(0).ToArray();
     }
 
-    /// <summary>Opens a list or a struct for the duration of a call.</summary>
+    /// <summary>Passes the value, a list or a struct, to <c>read</c>. The reader is valid only until that callback returns.</summary>
     public void Read(Action<PointerReader> read)
     {
         using var message = new MessageReader();

@@ -1,8 +1,8 @@
 namespace Wetware.Compiler.Naming;
 
 /// <summary>A type parameter of a declaration or of its enclosing declarations.</summary>
-/// <param name="ScopeId">The declaration that introduces it.</param>
-/// <param name="Index">Its position there.</param>
+/// <param name="ScopeId">The id of the declaration that introduces it.</param>
+/// <param name="Index">Its position among that declaration's type parameters.</param>
 /// <param name="Name">Its C# name, without the suffixes for reader and builder.</param>
 /// <param name="OfInterface">
 /// Whether an interface or a method introduces it. Such a type parameter is a pair of C# type parameters everywhere, because a call writes

@@ -102,7 +102,7 @@ internal static class Identifiers
     };
 
     /// <summary>
-    /// The name of a type or member: the first letter is upper case, and other characters than letters and digits separate words.
+    /// Converts a name to PascalCase, for a type or member. Any character that is not a letter or digit is dropped, and starts a new word.
     /// </summary>
     public static string Pascal(string name)
     {

@@ -1,13 +1,17 @@
 namespace Wetware.Compiler.Naming;
 
-/// <summary>The used names of a C# scope. The first request gets the plain name. Later ones get underscores at the end.</summary>
+/// <summary>
+/// The used names of a C# scope. The first caller that asks for a name gets it unchanged. Later callers get it with underscores appended.
+/// </summary>
 internal sealed class NameSet(IEnumerable<string> reserved)
 {
     private readonly HashSet<string> _taken = new(reserved, StringComparer.Ordinal);
 
     /// <summary>Returns the name, or the first free one that is derived from it, and marks it as used.</summary>
     /// <param name="name">The wanted name.</param>
-    /// <param name="suffixes">The name must also be free with each of these, and those combinations are marked as used too.</param>
+    /// <param name="suffixes">
+    /// The name must also be free with each of these suffixes appended, and those combinations are marked as used too.
+    /// </param>
     public string Take(string name, params string[] suffixes)
     {
         while (_taken.Contains(name) || Array.Exists(suffixes, suffix => _taken.Contains(name + suffix)))

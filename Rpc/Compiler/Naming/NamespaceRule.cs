@@ -5,12 +5,13 @@ namespace Wetware.Compiler.Naming;
 
 /// <summary>Determines the C# namespace of a schema file.</summary>
 /// <param name="Requested">The namespace on the command line for the requested files; null if the files determine it.</param>
-/// <param name="RequestedFiles">The files to which it applies.</param>
+/// <param name="RequestedFiles">The ids of the files for which code is generated. <c>Requested</c> applies only to them.</param>
 /// <param name="ByFile">The namespaces of single files, including imported ones, each keyed by a suffix of the file's path.</param>
 internal sealed record NamespaceRule(string? Requested, IReadOnlySet<ulong> RequestedFiles, IReadOnlyDictionary<string, string> ByFile)
 {
     /// <summary>
-    /// In order of precedence: the file's annotation, the command line's option for this file, the one for all files, the file's name.
+    /// In order of precedence: the file's annotation, the command line's option for this file, the option for all requested files (or the
+    /// fixed namespace of an imported standard schema), the file's name.
     /// </summary>
     public string For(SchemaNode file)
     {

@@ -5,7 +5,7 @@ namespace Wetware.Compiler.Naming;
 
 /// <summary>
 /// Assigns a C# name to every declaration. Names depend only on the declaration's own scope. So the code for a file matches the code for
-/// another file that imports it, whichever declarations the compiler's output omits for either.
+/// another file that imports it, even though the compiler's output omits the unused declarations of imported files.
 /// </summary>
 internal sealed class SymbolTable
 {
@@ -60,7 +60,7 @@ internal sealed class SymbolTable
             : throw new RequestException($"{symbol.Node.DisplayName} is listed in a scope that is not its own");
     }
 
-    /// <summary>The name from an annotation, or the one derived from the schema's name.</summary>
+    /// <summary>The C# name from the <c>name</c> annotation, or else the name in the schema converted to PascalCase.</summary>
     public static string NameOf(string name, IReadOnlyList<SchemaAnnotation> annotations)
     {
         foreach (var annotation in annotations)
@@ -146,8 +146,8 @@ internal sealed class SymbolTable
     }
 
     /// <summary>
-    /// Names the declarations in a scope: first those with an annotated name, then the other declarations, the structs of methods, and the
-    /// groups.
+    /// Names the declarations in a scope: first the nested declarations in the order of the schema's text, then the structs of methods,
+    /// then the groups. In a clash, the earlier one keeps its name.
     /// </summary>
     private Dictionary<ulong, string> NamesIn(SchemaNode scope)
     {

@@ -8,7 +8,8 @@ namespace Wetware.Compiler.Request;
 internal static class RequestReader
 {
     /// <summary>
-    /// Each nesting level of a type takes six nesting levels of the message, so the default limit is too low for some valid schemas.
+    /// The limits for reading a request. Each nesting level of a type takes six nesting levels of the message, so the default limit is too
+    /// low for some valid schemas.
     /// </summary>
     public static ReaderLimits Limits { get; } = ReaderLimits.Default with { NestingMax = 8 * CompilerLimits.NestingMax };
 
@@ -48,7 +49,9 @@ internal static class RequestReader
         return new SchemaRequest(nodes, NodeReader.Each(request.RequestedFiles, file => new SchemaFile(file.Id, file.Filename)));
     }
 
-    /// <summary>Adds the comments to a node and its members. Both lists are in the order of the members in the node.</summary>
+    /// <summary>
+    /// Adds the schema's comments to a node and its members. <c>info</c> lists the members in the same order as the node.
+    /// </summary>
     private static void ReadDocs(SchemaNode node, Node.SourceInfo.Reader info)
     {
         node.Doc = Doc(info.DocComment);

@@ -18,7 +18,8 @@ internal static class TypeWriter
                 Write(target.List.InitElementType(), type.Element!);
                 break;
             case TypeKind.Enum or TypeKind.Struct or TypeKind.Interface:
-                // The groups for enum, struct and interface types have the same layout, so the one for structs serves all three.
+                // In schema.capnp's Type, the union members for enums, structs and interfaces have the same layout, so the one for structs
+                // serves all three.
                 var named = target.Struct;
                 named.TypeId = type.TypeId;
                 WriteBrand(named.InitBrand, type.Brand);

@@ -5,7 +5,7 @@ namespace Wetware.Compiler.Semantics;
 
 /// <summary>
 /// Finds what names refer to. Every result is a <see cref="SchemaType"/>: a file, a constant or an annotation has the form of a struct
-/// type, with its id and type arguments (brand). <see cref="TypeOf"/> refuses those.
+/// type, with its id and type arguments (brand). <see cref="TypeOf"/> refuses these three, because they are not types.
 /// </summary>
 internal sealed class Resolver
 {
@@ -48,8 +48,8 @@ internal sealed class Resolver
             {
                 { TypeId: not 0 } when !_files.Scopes[part.TypeId].Syntax.IsType => $"'{name.Value}' is not a type",
                 { Kind: TypeKind.List, Element: null } => "a list needs the type of its elements, as in List(Text)",
-                // The reference compiler rejects a list of a type parameter only for the first two parameters. Existing schemas rely on
-                // that, so do the same.
+                // The reference compiler rejects a list of a type parameter only if that is the first or second type parameter of its
+                // declaration. Existing schemas rely on that, so do the same.
                 { Element: { Kind: TypeKind.AnyPointer, Any: not (AnyKind.List or AnyKind.Capability), ParameterIndex: < 2 } } =>
                     "a list cannot contain AnyPointer, AnyStruct or a type parameter; put the element in a struct",
                 _ => null,
@@ -82,7 +82,8 @@ internal sealed class Resolver
         Charge(scope, use, brand.Substitute(Charge(scope, use, type)));
 
     /// <summary>
-    /// Counts a use of a type against the limits. Call it before enumerating the type's parts, which could otherwise be too many.
+    /// Counts a use of a type against the limits on the total number of type parts and on nesting depth. Call it before enumerating the
+    /// type's parts, which could otherwise be too many.
     /// </summary>
     private SchemaType Charge(Scope scope, Expression use, SchemaType type)
     {

@@ -4,7 +4,10 @@ using Wetware.Compiler.Syntax;
 
 namespace Wetware.Compiler.Semantics;
 
-/// <summary>A struct, a group or a field with its layout. It contains no values, so values can depend on it without a cycle.</summary>
+/// <summary>
+/// A struct, a group or a field with its layout. It contains no default values, so computing a default or a constant can use the layout
+/// without a circular dependency.
+/// </summary>
 internal sealed class Shape(Declaration syntax, Shape? parent, ISpace space)
 {
     public Declaration Syntax => syntax;

@@ -59,7 +59,10 @@ internal static class ValueEncoder
         }
     }
 
-    /// <summary>Selects a field in its union, and writes its stored value. If the field is a group, its members are cleared.</summary>
+    /// <summary>
+    /// Writes a field, and makes it the active member if it is in a union. A scalar must already be XORed with the field's default. If the
+    /// field is a group, its members are cleared.
+    /// </summary>
     public static void WriteField(StructBuilder target, Shape field, SchemaValue value)
     {
         if (field.InUnion)

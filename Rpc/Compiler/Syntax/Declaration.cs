@@ -14,7 +14,7 @@ internal sealed class Declaration(DeclarationKind kind, int start)
 
     public int NameStart { get; set; } = start;
 
-    /// <summary>The id or the ordinal.</summary>
+    /// <summary>The number after '@': an id, or the ordinal of a member. Null if there is none.</summary>
     public ulong? Number { get; set; }
 
     public int NumberStart { get; set; } = start;
@@ -30,7 +30,9 @@ internal sealed class Declaration(DeclarationKind kind, int start)
 
     public IReadOnlyList<Expression> Superclasses { get; set; } = [];
 
-    /// <summary>One bit for each kind of declaration that this annotation applies to.</summary>
+    /// <summary>
+    /// For the declaration of an annotation: one bit for each kind of declaration to which the annotation may be applied.
+    /// </summary>
     public int Targets { get; set; }
 
     public List<Expression> Annotations { get; } = [];

@@ -3,10 +3,10 @@ namespace Wetware.Compiler.Syntax;
 /// <summary>A type, a value or the use of an annotation. The grammar is the same for all.</summary>
 internal sealed record Expression(ExpressionKind Kind, string Value, int Start, int End)
 {
-    /// <summary>The left side of a member or an application.</summary>
+    /// <summary>The <c>A</c> in a member access <c>A.b</c> or in an application <c>A(B)</c>.</summary>
     public Expression? Left { get; init; }
 
-    /// <summary>The content of the brackets.</summary>
+    /// <summary>The items in the brackets of a list, or in the parentheses of a tuple or an application.</summary>
     public IReadOnlyList<Expression> Items { get; init; } = [];
 
     /// <summary>The name before '=', for an item in parentheses.</summary>

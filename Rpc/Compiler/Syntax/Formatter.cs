@@ -3,14 +3,14 @@ using System.Text;
 namespace Wetware.Compiler.Syntax;
 
 /// <summary>
-/// Lays out a schema: one statement on a line, two spaces for a level, and the usual spaces between tokens. It keeps the line breaks inside
-/// statements. It also keeps single empty lines, because they decide which declaration a comment documents.
+/// Lays out a schema: one statement per line, two spaces per level of indentation, and the usual spaces between tokens. It keeps the line
+/// breaks inside statements. It also keeps single empty lines, because they decide which declaration a comment documents.
 /// </summary>
 internal sealed class Formatter
 {
     private readonly StringBuilder _text = new();
 
-    // For each open bracket, the indentation of its line. For a block, that of its statement.
+    // One entry for each open bracket: the indentation of the bracket's line or, for a '{', of the statement that the block belongs to.
     private readonly Stack<(int Indent, bool IsBlock)> _open = new([(-2, true)]);
     private Token _previous;
     private int _indent;

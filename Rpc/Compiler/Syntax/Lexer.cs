@@ -34,7 +34,10 @@ internal sealed class Lexer(SourceText source)
         }
     }
 
-    /// <summary>The comment that starts on the line of an offset or on the next line, and the offset of its end.</summary>
+    /// <summary>
+    /// Reads the doc comment that starts just after an offset, on the same line or the next. Returns its text (null if there is none) and
+    /// the offset of its end.
+    /// </summary>
     public (string? Doc, int End) DocAfter(int offset)
     {
         _at = offset;

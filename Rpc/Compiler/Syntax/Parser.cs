@@ -22,7 +22,7 @@ internal sealed class Parser
         _expressions = new ExpressionParser(_tokens);
     }
 
-    /// <exception cref="CompileException">The syntax is wrong. Each statement has at most one error.</exception>
+    /// <exception cref="CompileException">The syntax is wrong. At most one error is reported for each statement.</exception>
     public static Declaration Parse(SourceText source)
     {
         var parser = new Parser(source);

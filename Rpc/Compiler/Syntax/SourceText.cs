@@ -3,7 +3,7 @@ using System.Text;
 namespace Wetware.Compiler.Syntax;
 
 /// <summary>The content of a file.</summary>
-/// <param name="path">Where it is, for errors.</param>
+/// <param name="path">The file's path, as error messages show it.</param>
 /// <param name="name">Its name in the compiler's output: its path below the source prefix or import folder.</param>
 /// <param name="bytes">Its content.</param>
 internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> bytes)
@@ -16,7 +16,7 @@ internal sealed class SourceText(string path, string name, ReadOnlySpan<byte> by
 
     public string Name => name;
 
-    /// <summary>Whether it is one of the schemas that the compiler contains.</summary>
+    /// <summary>Whether it is a standard schema that is embedded in the compiler, such as <c>/capnp/schema.capnp</c>.</summary>
     public bool IsStandard { get; init; }
 
     /// <summary>

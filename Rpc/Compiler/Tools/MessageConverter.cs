@@ -16,7 +16,7 @@ namespace Wetware.Compiler.Tools;
 /// <param name="to">The format of the output.</param>
 /// <param name="oneLine">Whether text and JSON have one line for each message.</param>
 /// <param name="output">Gets the converted messages.</param>
-/// <param name="bytesMax">The limit for each message. Nothing of a message that exceeds it is written.</param>
+/// <param name="bytesMax">The maximum size of each message in bytes. No part of a larger message is written.</param>
 internal sealed class MessageConverter(StructSchema? type, string to, bool oneLine, Stream output, long bytesMax = Limits.TextBytesMax)
 {
     private readonly LimitedOutput _converted = new(

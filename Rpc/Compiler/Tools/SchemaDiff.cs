@@ -87,7 +87,7 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
 
         foreach (var (oldSlot, newSlot) in oldSlots.Zip(newSlots))
         {
-            // A field can move into a new union as its first member, if no old field becomes another member.
+            // A field can move into a new union as its first member, if no other old field moves into the same union.
             var tags = newSlot.Tags.Where(tag => tag.Value != 0 || oldSlot.Tags.Contains(tag));
             Report(!tags.SequenceEqual(oldSlot.Tags), $"{name}.{oldSlot.Name}", "moved into or out of a union, or its tag changed");
             Compare($"{name}.{oldSlot.Name}", oldSlot.Field, newSlot.Field);
@@ -199,6 +199,6 @@ internal sealed class SchemaDiff(SchemaRequest older, SchemaRequest newer)
             ),
         ];
 
-    /// <summary>A field, and the tags of the unions that select it.</summary>
+    /// <summary>A field, with the tag of each enclosing union: the tag's offset, and the value that selects the field.</summary>
     private sealed record Slot(string Name, SchemaField Field, (uint Offset, ushort Value)[] Tags);
 }

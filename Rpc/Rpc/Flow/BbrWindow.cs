@@ -3,10 +3,11 @@ using Wetware.Core;
 namespace Wetware.Rpc.Flow;
 
 /// <summary>
-/// The window of BBR (Cardwell et al., "BBR: Congestion-Based Congestion Control", 2016), for messages over a reliable stream. The rate is
-/// the highest that a recent round delivered. The delay is the lowest recent one. The window is slightly more than their product. Time is
-/// counted in rounds (round trips), not answers, so that batches of answers do not end the startup too early. There is no pacing, because a
-/// timer below a millisecond costs more than the queue that it avoids.
+/// A flow-control window (the bytes allowed in flight) that is sized by BBR (Cardwell et al., "BBR: Congestion-Based Congestion Control",
+/// 2016), for messages over a reliable stream. The rate is the highest delivery rate of a recent round trip. The delay is the lowest recent
+/// round-trip time. The window is slightly more than their product. Time is counted in rounds (round trips), not answers, so that batches
+/// of answers do not end the startup too early. There is no pacing, because a timer below a millisecond costs more than the queue that it
+/// avoids.
 /// </summary>
 public sealed class BbrWindow : IFlowController
 {

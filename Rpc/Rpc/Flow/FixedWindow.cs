@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Rpc.Flow;
 
 /// <summary>A constant window, for links with a known product of rate and delay.</summary>
-/// <param name="windowBytes">At least 1.</param>
+/// <param name="windowBytes">The bytes that may be in flight. At least 1.</param>
 public sealed class FixedWindow(long windowBytes) : IFlowController
 {
     /// <inheritdoc/>

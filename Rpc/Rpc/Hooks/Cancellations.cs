@@ -7,7 +7,10 @@ namespace Wetware.Rpc.Hooks;
 /// </summary>
 internal static class Cancellations
 {
-    /// <summary>Signals the token of a handler, and aborts its tail call. Deep in a chain, it continues from the thread pool.</summary>
+    /// <summary>
+    /// Signals the token of a handler, and aborts its tail call: the call to which it has delegated its results. Deep in a chain, it
+    /// continues from the thread pool.
+    /// </summary>
     public static void PassOn(CancellationTokenSource? source, OutgoingCall? tail, uint tailVersion)
     {
         if (source is null && tail is null)

@@ -33,10 +33,10 @@ internal abstract class ClientHook
     public abstract void Deliver(CallContext call);
 
     /// <summary>
-    /// Sends an ordering marker along the same route as all calls that were delivered here before, and behind them. The marker is told
-    /// where it arrives.
+    /// Sends an ordering marker along the same route as all calls that were delivered here before, and behind them. At the end of the
+    /// route, the marker's <c>Arrived</c> is called with the last hook.
     /// </summary>
-    /// <param name="mark">Passed on once.</param>
+    /// <param name="mark">The marker. The hook forwards it exactly once.</param>
     public virtual void Pass(IOrderMark mark) => mark.Arrived(this);
 
     /// <summary>
@@ -97,7 +97,7 @@ internal abstract class ClientHook
 
     /// <summary>
     /// Called before this promise is resolved to <c>target</c>. A promise can resolve to another promise, which forms a chain. This method
-    /// stores the chain's new length in its last hook, so that the length can be limited.
+    /// stores the chain's new length in the chain's last hook, so that the length can be limited.
     /// </summary>
     /// <returns>The number of resolved promises of peers in the chain.</returns>
     public int Prolong(ClientHook target)

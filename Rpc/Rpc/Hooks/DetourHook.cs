@@ -1,9 +1,9 @@
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A resolved reference that forwards each call to its target, and hides the target's type. It wraps a capability of the peer that the peer
-/// has sent back as an export of this side. Calls to it take a detour through this process, so it must not be mistaken for a capability
-/// that was imported directly.
+/// A resolved reference that forwards each call to its target, and hides the target's type. It is used when the peer names an export of
+/// this side that itself leads back to a capability of the peer. Calls to that export take a detour through this process, so it must not be
+/// mistaken for a capability that was imported directly.
 /// </summary>
 /// <param name="target">The target. The hook takes over one reference.</param>
 internal sealed class DetourHook(ClientHook target) : ClientHook

@@ -24,17 +24,17 @@ internal interface ILink
     /// <summary>Whether the connection has ended. Takes no lock.</summary>
     bool HasEnded { get; }
 
-    /// <summary>The peer's address, for spans; null if it is unknown.</summary>
+    /// <summary>The peer's address, for tracing spans; null if it is unknown.</summary>
     PeerAddress? Peer { get; }
 
-    /// <summary>The activity for calls of the peer that carry no trace context; null if there is none.</summary>
+    /// <summary>The parent tracing activity for calls of the peer that carry no trace context; null if there is none.</summary>
     Activity? Origin { get; }
 
     /// <summary>Sends a call to a remote capability.</summary>
     void Deliver(RemoteHook hook, CallContext call);
 
-    /// <summary>Abandons a question whose caller no longer wants the answer.</summary>
-    /// <returns>Whether the question was still open. If so, the caller must complete the call.</returns>
+    /// <summary>Abandons a question whose sender no longer wants the answer.</summary>
+    /// <returns>Whether the question was still open. If so, the code that called this method must complete the call.</returns>
     bool Abandon(OutgoingCall call, uint version);
 
     /// <summary>The error to report if the peer may not receive this many more capabilities; null if it may.</summary>
@@ -43,7 +43,9 @@ internal interface ILink
     /// <summary>Answers a call of the peer.</summary>
     void Return(IncomingCall call, RpcMessage? results, RpcException? error);
 
-    /// <summary>Reports that a call of the peer has been handled. Waiting calls can start.</summary>
+    /// <summary>
+    /// Reports that a call of the peer has been handled. That frees memory, so calls that wait for the peer's memory budget can start.
+    /// </summary>
     void Handled(IncomingCall call);
 
     /// <summary>Completes a call of this side with the results of a tail call that the peer made back to this side.</summary>

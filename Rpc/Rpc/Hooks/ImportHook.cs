@@ -7,7 +7,7 @@ internal sealed class ImportHook(ILink link, uint importId, bool isPromise) : Re
     public uint ImportId => importId;
 
     /// <summary>
-    /// How often the peer has sent this capability since this side last sent Release for it. Guarded by the connection's lock.
+    /// How many times the peer has sent this capability since this side last sent Release for it. Guarded by the connection's lock.
     /// </summary>
     public uint References { get; set; }
 

@@ -43,7 +43,7 @@ internal sealed class IncomingCall : CallContext
     /// <summary>Whether a question of this side will receive the results. Guarded by the connection's lock.</summary>
     public bool IsTaken { get; set; }
 
-    /// <summary>Whether the table has removed the call. Guarded by the connection's lock.</summary>
+    /// <summary>Whether the call has been removed from the answer table. Guarded by the connection's lock.</summary>
     public bool IsForgotten { get; set; }
 
     /// <summary>
@@ -52,7 +52,9 @@ internal sealed class IncomingCall : CallContext
     /// </summary>
     public bool IsTailed { get; set; }
 
-    /// <summary>The exports in the results, one entry per reference. Guarded by the connection's lock.</summary>
+    /// <summary>
+    /// The export ids of this side's capabilities in the results, one entry per reference. Guarded by the connection's lock.
+    /// </summary>
     public List<uint> ResultExports { get; } = [];
 
     /// <summary>Whether Return was sent. Guarded by the connection's lock.</summary>
@@ -100,7 +102,7 @@ internal sealed class IncomingCall : CallContext
     /// <summary>Counts the capabilities in the parameters towards the memory budget of the peer's calls.</summary>
     public void Carries(int capabilities) => Bytes += (long)capabilities * HeapCosts.Capability;
 
-    /// <summary>Starts the span of this side. Call this only if telemetry has a listener.</summary>
+    /// <summary>Starts the server-side tracing span of the call. Call this only if telemetry has a listener.</summary>
     public void BeginSpan()
     {
         Span = CallSpan.OfServer(Trace is null ? _link!.Origin : null, Trace);
@@ -205,7 +207,8 @@ internal sealed class IncomingCall : CallContext
         }
 
         // Forward the pipelined calls before sending Return, so that calls which the peer makes after it has the results cannot overtake
-        // them. If this call was forwarded to the peer, the peer handles its pipelined calls, and they are only dropped here.
+        // them. If this call was forwarded back to the peer as a tail call, the peer handles the pipelined calls, and they are only dropped
+        // here.
         Span?.End(IsTailed ? null : error?.TypeName, error?.Message, IsCanceled);
         Span = null;
         Trace = null;

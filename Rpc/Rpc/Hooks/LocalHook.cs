@@ -52,7 +52,8 @@ internal sealed class LocalHook(ICapabilityServer server, object? set = null) : 
 
     /// <summary>
     /// Keeps the object alive for one call. Uses are counted separately from references, so that the last reference can be released during
-    /// a call. That release wakes a sender that is waiting for the stream's window.
+    /// a call. That release must not be delayed, because it wakes a sender of streaming calls that waits for room in the flow-control
+    /// window.
     /// </summary>
     public void AddUse() => Invariant.Check(Interlocked.Increment(ref _uses) > 1);
 

@@ -7,8 +7,9 @@ using Wetware.Rpc.Tracing;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// The execution of a call on a local object: the handler, the later calls that wait for it, and the outcome of its tail call. That outcome
-/// completes the call only after the handler has returned too. Belongs to one call and is reused with it.
+/// The execution of a call on a local object: the handler, the later calls that wait for it, and the outcome of its tail call (another call
+/// to which the handler has delegated its results). That outcome completes the call only after the handler has returned too. Belongs to one
+/// call and is reused with it.
 /// </summary>
 internal sealed class LocalRun
 {
@@ -106,8 +107,8 @@ internal sealed class LocalRun
 
     private ValueTask Begin(LocalHook target) => _call.Span is { } span ? DispatchIn(span, target) : Dispatch(target);
 
-    // Any thread may happen to start a handler, and that thread may then block for the answer. If the handler's awaits captured that
-    // thread's context, they could deadlock.
+    // A handler starts on whichever thread delivers the call, such as a UI thread, which may then block until the answer arrives. If the
+    // handler's awaits captured that thread's synchronization context, they would deadlock.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private ValueTask BeginOutsideContext(LocalHook target) => AwaitContext.RunOutside(() => Begin(target));
 

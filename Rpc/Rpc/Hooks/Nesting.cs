@@ -2,7 +2,8 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// How deep calls on local objects and their continuations are nested on the stack of the current thread. Beyond the limit they continue
-/// from the thread pool, so that a peer cannot exhaust the stack: it may pass this process its own objects, which then call each other.
+/// from the thread pool, so that a peer cannot exhaust the stack: the peer can pass this process's own objects back to it, so that they
+/// call each other recursively.
 /// </summary>
 internal static class Nesting
 {

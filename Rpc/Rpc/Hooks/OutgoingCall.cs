@@ -44,7 +44,8 @@ internal sealed class OutgoingCall : CallContext
     public bool IsSettled => Volatile.Read(ref _settled);
 
     /// <summary>
-    /// Whether the peer keeps the results for itself, so that this side does not learn the outcome. Guarded by the connection's lock.
+    /// Whether this tail call went back to the peer that made the original call. That peer keeps the results for itself, so that this side
+    /// does not learn the outcome. Guarded by the connection's lock.
     /// </summary>
     public bool IsAnsweredElsewhere { get; set; }
 
@@ -57,7 +58,7 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>Whether this is a tail call, whose outcome becomes that of another call.</summary>
     public bool IsTail => _outer is not null;
 
-    /// <summary>The largest size that the request can have on the wire.</summary>
+    /// <summary>The largest size in bytes that the request can have on the wire.</summary>
     public long SentBytesMax => Params!.SentBytesMax + (Trace is null ? 0 : Wire.TraceBytesMax);
 
     /// <summary>Starts a request.</summary>
@@ -97,7 +98,7 @@ internal sealed class OutgoingCall : CallContext
         }
     }
 
-    /// <summary>Called before the request is sent over a connection.</summary>
+    /// <summary>Starts the call's tracing span. Called before the request is sent over a connection.</summary>
     public void Leaves(CallSpan span, PeerAddress? peer)
     {
         span.Begin(MethodNames.Find(InterfaceId, MethodId), InterfaceId, MethodId, peer);
@@ -130,7 +131,8 @@ internal sealed class OutgoingCall : CallContext
     }
 
     /// <summary>
-    /// Links the request as the tail call of <paramref name="outer"/> without delivering it. The connection then sends it itself.
+    /// Links the request as the tail call of <paramref name="outer"/> without delivering it. The connection then sends the request
+    /// directly.
     /// </summary>
     public void PrepareFor(CallContext outer)
     {
@@ -291,8 +293,8 @@ internal sealed class OutgoingCall : CallContext
                 return false;
             }
 
-            // Dispose changes the version before it drops the user's reference. The version still matches, so the object is alive and this
-            // reference keeps it so.
+            // Dispose changes the version before it drops the user's reference. The version still matches, so the object is alive and the
+            // owner that is added here keeps it alive.
             Interlocked.Increment(ref _owners);
             link = _link;
         }

@@ -4,7 +4,8 @@ namespace Wetware.Rpc.Hooks;
 
 /// <summary>
 /// The capabilities in one call's results that were requested before the results arrived (promise pipelining). There is one hook (call
-/// target) per path, so that calls through the same path keep their order. Not safe for concurrent use: the call locks it.
+/// target) per path, so that calls through the same path keep their order. Not safe for concurrent use: the call that owns this struct
+/// guards it with its lock.
 /// </summary>
 internal struct Pipelined
 {

@@ -20,8 +20,8 @@ internal abstract class RemoteHook(ILink link) : ClientHook
     public override RpcException? Error => Volatile.Read(ref _redirect)?.Error;
 
     /// <summary>
-    /// Whether a call was sent by this route. If so, a new route needs an embargo, which holds back new calls until the earlier ones have
-    /// arrived.
+    /// Whether a call was sent to the peer through this hook. If so, a new route may need an embargo, which holds back new calls until the
+    /// earlier ones have arrived.
     /// </summary>
     public bool HasBeenCalled { get; set; }
 

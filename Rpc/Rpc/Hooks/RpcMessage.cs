@@ -22,10 +22,10 @@ internal sealed class RpcMessage : FramedMessage
     private PointerReader _received;
     private StructReader _payload;
 
-    /// <summary>Whether it was built here. Otherwise it was received.</summary>
+    /// <summary>Whether this process built the message. Otherwise it was received.</summary>
     public bool IsBuilder { get; private set; }
 
-    /// <summary>The kind of a received message.</summary>
+    /// <summary>The message's type: its union tag in rpc.capnp's <c>Message</c>.</summary>
     public ushort Kind { get; private set; }
 
     /// <summary>The content of a received message.</summary>
@@ -81,7 +81,7 @@ internal sealed class RpcMessage : FramedMessage
         return message;
     }
 
-    /// <summary>Creates a question for the bootstrap capability.</summary>
+    /// <summary>Creates a Bootstrap message, which asks for the peer's bootstrap capability.</summary>
     public static RpcMessage NewBootstrap(uint questionId)
     {
         var message = NewBuilt(Wire.Bootstrap, Wire.OneWordOnePointer);
@@ -215,7 +215,9 @@ internal sealed class RpcMessage : FramedMessage
         }
     }
 
-    /// <summary>Adds a trace context to a call that was built. The Call becomes larger.</summary>
+    /// <summary>
+    /// Adds a trace context to an outgoing Call. The Call struct is moved to a larger place, to make room for that field.
+    /// </summary>
     public void WriteTrace(TraceContext trace)
     {
         Invariant.Check(IsBuilder && Kind == Wire.Call);
@@ -226,7 +228,9 @@ internal sealed class RpcMessage : FramedMessage
     /// <summary>The trace context of a received call; null if it carries none.</summary>
     public TraceContext? ReadTrace() => Body.HasPointer(Wire.CallTrace) ? Wire.ReadTrace(Body.GetPointer(Wire.CallTrace)) : null;
 
-    /// <summary>Sets the payload of this message.</summary>
+    /// <summary>
+    /// Selects the Payload struct of a received message, from which its parameters or results and its capability descriptors are read.
+    /// </summary>
     public void UsePayload(StructReader payload)
     {
         _payload = payload;
@@ -249,7 +253,7 @@ internal sealed class RpcMessage : FramedMessage
     public void AddCapability(ClientHook hook) => Arena.Capabilities.Add(new Capability(hook));
 
     /// <summary>Stores in each capability of the message the stack trace of the code that must dispose it, for leak reports.</summary>
-    /// <param name="origin">Null changes nothing.</param>
+    /// <param name="origin">The stack trace. If it is null, this method does nothing.</param>
     public void Attribute(System.Diagnostics.StackTrace? origin)
     {
         for (var i = 0u; origin is not null && i < CapabilityCount; i++)
@@ -302,7 +306,7 @@ internal sealed class RpcMessage : FramedMessage
         return copy;
     }
 
-    /// <summary>Removes the message's memory from the budget.</summary>
+    /// <summary>Stops counting the message's memory towards the budget that was passed to <c>NewReturn</c>.</summary>
     public void LeaveBudget() => Builder.LeaveBudget();
 
     /// <summary>

@@ -1,7 +1,7 @@
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// A question of this side that receives the results of a call from the peer. A question is an outgoing call, and the peer's call is the
-/// tail call that produces its results.
+/// An outgoing call of this side whose results are produced locally. The peer has answered it with a tail call back to this side, and the
+/// outgoing call takes the results of that tail call.
 /// </summary>
 internal abstract record Taker;

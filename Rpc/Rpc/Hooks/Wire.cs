@@ -50,7 +50,8 @@ internal static class Wire
     /// </summary>
     public const int TraceBytesMax = 56 + 24 + 8 + Limits.TraceParentBytes + 8 + Limits.TraceStateBytesMax;
 
-    // The Return message. Two flags are true by default, so the bit on the wire says the opposite.
+    // The Return message. Its releaseParamCaps is true by default, like releaseResultCaps of Finish, so the bit on the wire says the
+    // opposite. That is why the constants for these two are named Keep.
     public const int ReturnAnswerId = 0;
     public const int ReturnKeepParamCaps = 32;
     public const int ReturnNoFinishNeeded = 33;

@@ -7,8 +7,8 @@ using Wetware.Rpc.Vat;
 namespace Wetware.Rpc.Link;
 
 /// <summary>
-/// Sends the calls and answers of one connection. It enters calls from hooks (the targets of capability references) in the protocol's
-/// tables, and returns the answers to the peer's calls. A question is a call that this side has sent.
+/// Sends the calls and answers of one connection. It takes outgoing calls from hooks (the targets of capability references), records them
+/// in the protocol's tables, and returns the answers to the peer's calls. A question is a call that this side has sent.
 /// </summary>
 internal sealed class CallTraffic(LinkCore core)
 {
@@ -18,7 +18,7 @@ internal sealed class CallTraffic(LinkCore core)
     /// <summary>Whether code that awaits an answer continues on the thread pool.</summary>
     public bool ContinuesElsewhere { get; } = core.Options.RunContinuationsAsynchronously;
 
-    /// <summary>The peer's address, for spans; null if it is unknown.</summary>
+    /// <summary>The peer's address, for tracing spans; null if it is unknown.</summary>
     public PeerAddress? Peer { get; } = PeerAddress.Of(core.Transport.Peer);
 
     /// <summary>The error to report if the peer may not receive this many more capabilities; null if it may.</summary>
@@ -53,8 +53,8 @@ internal sealed class CallTraffic(LinkCore core)
         }
     }
 
-    /// <summary>Abandons a question whose caller no longer wants the answer.</summary>
-    /// <returns>Whether the question was still open. If so, the caller must complete the call.</returns>
+    /// <summary>Abandons a question whose sender no longer wants the answer.</summary>
+    /// <returns>Whether the question was still open. If so, the code that called this method must complete the call.</returns>
     public bool Abandon(OutgoingCall call, uint version)
     {
         lock (core.Gate)
@@ -200,7 +200,8 @@ internal sealed class CallTraffic(LinkCore core)
             core.FlushCall();
         }
 
-        // Charge the new question, so that calls to a peer that never answers cannot pile up beyond its memory quota.
+        // Count the new question's memory towards the peer's quota, so that calls to a peer that never answers cannot pile up beyond that
+        // quota.
         core.Quota.Report(core.HeapBytes);
     }
 
@@ -227,7 +228,7 @@ internal sealed class CallTraffic(LinkCore core)
 
     private static RpcException Overloaded(string reason) => new(RpcErrorType.Overloaded, reason);
 
-    // An upper bound: it also counts capabilities that are already exported or that belong to the peer. That is harmless, because only a
-    // peer that leaks references comes so close to the limit.
+    // The count of new exports is an upper bound: it includes capabilities that are already exported or that belong to the peer. That is
+    // harmless, because only a peer that leaks references comes so close to the limit.
     private bool HasRoomFor(int capabilities) => capabilities == 0 || core.Tables.Exports.Count + capabilities <= core.Options.ExportsMax;
 }

@@ -7,16 +7,20 @@ namespace Wetware.Rpc.Link;
 
 /// <summary>
 /// Runs effects: actions, such as delivering a call, that the protocol collects under the connection's lock and that must run outside it.
-/// Calls of the peer wait while they exceed their memory budget.
+/// New calls of the peer wait while its calls in progress use up their memory budget.
 /// </summary>
 internal sealed class EffectRunner(InboundBudget budget, Lock gate)
 {
     private volatile ClientHook? _refused;
 
-    /// <summary>From now on, fails the peer's new calls to one object, because the connection drains.</summary>
+    /// <summary>
+    /// From now on, fails the peer's new calls to <c>target</c>. Used when the connection drains before a graceful close.
+    /// </summary>
     public void Refuse(ClientHook target) => _refused = target;
 
-    /// <summary>Reports that a call of the peer has been handled. Waiting calls can start.</summary>
+    /// <summary>
+    /// Reports that a call of the peer has been handled. Starts waiting calls if that has freed enough of the memory budget.
+    /// </summary>
     public void Handled(IncomingCall call)
     {
         if (budget.Done(call.Bytes))

@@ -106,7 +106,8 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
         core.Tables.SendQueue.Written(bytes);
         if (core.Budget.Sent())
         {
-            // Start the calls that waited for room in the send queue on the thread pool, so that this thread can continue to send.
+            // Some calls of the peer waited for room in the send queue. Start them on the thread pool, so that this thread can continue to
+            // send.
             core.Guard.Queue(static effects => effects.StartWaiting(), core.Effects);
         }
     }

@@ -4,10 +4,11 @@ using Wetware.Rpc.Vat;
 namespace Wetware.Rpc.Link;
 
 /// <summary>
-/// Limits the memory that one peer's calls take. When the budget is exceeded, or when too much is queued for the peer, its calls wait, and
-/// so do the Disembargo messages that must stay behind those calls. All other messages are still processed, so two peers that both wait
-/// cannot deadlock. If a peer keeps too many results by not sending Finish for its calls, further calls fail at once instead of waiting,
-/// because the peer may need one of their answers before it sends Finish for the others. Invariant: no call overtakes a waiting one.
+/// Limits the memory that one peer's calls take. When the budget is exceeded, or when the queue of messages to the peer is full, the peer's
+/// calls wait, and so do the Disembargo messages that must stay behind those calls. All other messages are still processed, so two peers
+/// that both wait cannot deadlock. If the peer makes this side keep too many results, by not sending Finish for its calls, further calls
+/// fail at once instead of waiting, because the peer may need one of their answers before it sends Finish for the others. Invariant: no
+/// call overtakes a waiting one.
 /// </summary>
 internal sealed class InboundBudget(RpcOptions options, Tables tables)
 {
@@ -124,7 +125,7 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         }
     }
 
-    /// <summary>Removes the waiting calls after the connection has ended.</summary>
+    /// <summary>Removes the next waiting call, whatever the budget; null if none is left. Used after the connection has ended.</summary>
     public Effect? TakeWaiting()
     {
         lock (_gate)

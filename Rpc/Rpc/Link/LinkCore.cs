@@ -53,7 +53,7 @@ internal sealed class LinkCore : IVatLink
     /// <summary>The connection itself.</summary>
     public RpcConnection Connection { get; }
 
-    /// <summary>Runs the background work of the connection, and ends it after an exception.</summary>
+    /// <summary>Runs the background work of the connection, and ends the connection if that work throws.</summary>
     public Guard Guard { get; }
 
     /// <summary>Guards the tables. No application code runs under it.</summary>
@@ -77,7 +77,7 @@ internal sealed class LinkCore : IVatLink
     /// <summary>Handles the peer's answers to the calls of this side. Guarded by the connection's lock.</summary>
     public Returns Returns { get; }
 
-    /// <summary>The limit on the memory of the peer's calls.</summary>
+    /// <summary>Limits the memory of the peer's calls in progress. Further calls wait or are refused.</summary>
     public InboundBudget Budget { get; }
 
     /// <summary>Runs the actions that the tables collected under the lock and that must run outside it.</summary>
@@ -89,7 +89,7 @@ internal sealed class LinkCore : IVatLink
     /// <summary>Tracks the capability references that were sent and received.</summary>
     public ReferenceTraffic References { get; }
 
-    /// <summary>Limits the memory that the peer takes.</summary>
+    /// <summary>Limits the total memory that this side holds for the peer. Exceeding it ends the connection.</summary>
     public MemoryQuota Quota { get; }
 
     /// <summary>The bytes of memory that this side holds for the peer now.</summary>
@@ -173,7 +173,10 @@ internal sealed class LinkCore : IVatLink
         SendRelayed();
     }
 
-    /// <summary>Called when the transport has ended, on any thread. From here on, every message is sent at once.</summary>
+    /// <summary>
+    /// Called when the transport has ended, on any thread. Ends this thread's batch, if it is in one, so that the thread's later writes are
+    /// not deferred.
+    /// </summary>
     public static void LoopStops()
     {
         var loop = t_looping;
@@ -182,8 +185,8 @@ internal sealed class LinkCore : IVatLink
     }
 
     /// <summary>
-    /// Sends a relayed call or answer. If another connection's receiving thread relays it, the write is deferred to the end of that
-    /// thread's batch, so that one write covers all relayed messages.
+    /// Sends a relayed call or answer: one that this process only passes on for another caller. If another connection's receiving thread
+    /// relays it, the write is deferred to the end of that thread's batch, so that one write covers all relayed messages.
     /// </summary>
     public void FlushRelayed()
     {
@@ -265,7 +268,10 @@ internal sealed class LinkCore : IVatLink
         t_gathered.Clear();
     }
 
-    /// <summary>Ends the connection if the peer takes too much memory. Must not be called under a lock.</summary>
+    /// <summary>
+    /// Ends the connection if the peer exceeds its memory quota, or if the send queue holds more than twice its limit. Must not be called
+    /// under a lock.
+    /// </summary>
     public void EndIfFull()
     {
         Quota.Report(HeapBytes);

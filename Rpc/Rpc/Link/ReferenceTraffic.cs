@@ -4,7 +4,9 @@ using Wetware.Rpc.Vat;
 namespace Wetware.Rpc.Link;
 
 /// <summary>
-/// The references of one connection: pipelining, listeners, resolutions and releases, and the ordering markers that follow calls.
+/// Manages the capability references of one connection: it creates promises for future results, reports resolutions and releases to the
+/// peer, and forwards ordering markers. Such a marker travels behind earlier calls, to show when they have all been delivered. A question
+/// is a call that this side has sent.
 /// </summary>
 internal sealed class ReferenceTraffic(LinkCore core)
 {

@@ -6,12 +6,13 @@ namespace Wetware.Rpc.Link;
 
 /// <summary>
 /// Detects a peer that sends nothing while calls wait for it, because it is frozen or disconnected. Calls may take any time: this class
-/// sends a ping, a question that a live peer answers at once.
+/// sends a ping, a request that a live peer answers at once.
 /// </summary>
 internal sealed class SilenceWatch : IDisposable
 {
     /// <summary>
-    /// The number of checks without a sign of life after which the peer is considered lost. The ping is sent at the first such check.
+    /// The number of consecutive checks without a sign of life after which the peer is considered lost. The ping is sent at the first check
+    /// that finds no sign of life.
     /// </summary>
     public const int LooksMax = 4;
 
@@ -28,7 +29,7 @@ internal sealed class SilenceWatch : IDisposable
     private long _receivingSince;
 
     /// <param name="silence">How long the peer may be silent.</param>
-    /// <param name="guard">Runs the checks.</param>
+    /// <param name="guard">Runs the timer of the checks, and handles their exceptions.</param>
     /// <param name="look">Returns the current signs of activity.</param>
     /// <param name="ask">Sends the ping.</param>
     /// <param name="lose">Closes the connection.</param>
@@ -41,15 +42,15 @@ internal sealed class SilenceWatch : IDisposable
     }
 
     /// <summary>
-    /// Starts the checks. They send pings, so the transport must have started. After <see cref="Dispose"/>, it does nothing.
+    /// Starts the checks. They send pings, so the transport must have started. After <see cref="Dispose"/>, this method does nothing.
     /// </summary>
     public void Start() => Schedule(TimeSpan.Zero);
 
     public void Dispose() => _timer.Dispose();
 
     /// <summary>
-    /// Compares the current state with that of the last check. The watch counts checks instead of time. So after a pause of this process,
-    /// messages that arrived meanwhile are handled before the next check.
+    /// Compares the current state with that of the last check. The watch counts checks instead of time. So a long pause of this process
+    /// counts as only one check, and the messages that arrived meanwhile can be handled before the next.
     /// </summary>
     public void Look()
     {
@@ -105,7 +106,7 @@ internal sealed class SilenceWatch : IDisposable
 
     /// <summary>Signs of life.</summary>
     /// <param name="Received">The number of reads that have returned bytes.</param>
-    /// <param name="BytesToSend">The number of bytes that the peer has not yet received.</param>
+    /// <param name="BytesToSend">The size in bytes of the messages that this side has not yet written to the transport.</param>
     /// <param name="IsAwaited">Whether calls wait for the peer.</param>
     internal readonly record struct Signs(long Received, long BytesToSend, bool IsAwaited);
 }

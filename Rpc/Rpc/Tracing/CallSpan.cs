@@ -47,12 +47,15 @@ internal sealed class CallSpan
     /// <param name="incoming">The trace context of the call that this one passes on, used if there is no activity.</param>
     public static CallSpan OfClient(Activity? caller, TraceContext? incoming) => new(isServer: false, caller, incoming);
 
-    /// <summary>Starts the span of an incoming call.</summary>
-    /// <param name="origin">The activity for a call without a trace context; null if there is none.</param>
+    /// <summary>Starts to measure an incoming call.</summary>
+    /// <param name="origin">The parent activity for a call without a trace context; null if there is none.</param>
     /// <param name="incoming">The trace context that the call carried.</param>
     public static CallSpan OfServer(Activity? origin, TraceContext? incoming) => new(isServer: true, origin, incoming);
 
-    /// <summary>Called when the call is sent over a connection. Calling this method again only updates the peer's address.</summary>
+    /// <summary>
+    /// Starts the span. Called when the call is sent or received over a connection. Calling this method again only updates the peer's
+    /// address.
+    /// </summary>
     /// <param name="known">The method; null if it is not known.</param>
     /// <param name="interfaceId">The interface that declares the method.</param>
     /// <param name="methodId">The method's ordinal.</param>

@@ -8,7 +8,7 @@ namespace Wetware.Rpc.Tracing;
 /// <param name="Transport">The transport, as OpenTelemetry names it.</param>
 internal sealed record PeerAddress(string Address, int Port, string Transport)
 {
-    /// <summary>Parses the peer's address from a transport's text.</summary>
+    /// <summary>Parses the peer's address from the name that a transport gives its peer, such as <c>10.0.0.1:5000</c>.</summary>
     /// <returns>Null if the transport has no address, such as one in memory.</returns>
     public static PeerAddress? Of(string peer)
     {

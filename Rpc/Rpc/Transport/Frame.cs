@@ -10,7 +10,7 @@ internal sealed class Frame
 
     private static readonly ObjectPool<Frame> s_pool = new(Limits.PooledObjectsMax);
 
-    /// <summary>The array for small messages, which stays with the frame. Large ones use the shared pool.</summary>
+    /// <summary>The array for small messages, which stays with the frame. Large messages use the shared array pool.</summary>
     private byte[] _small = [];
 
     /// <summary>Memory that is at least <see cref="Length"/> long.</summary>
@@ -50,7 +50,10 @@ internal sealed class Frame
         Length = length;
     }
 
-    /// <summary>Hands over the array, if it is from <see cref="ByteArrays"/>. Then only <see cref="Release"/> may follow.</summary>
+    /// <summary>
+    /// Passes ownership of the array to the caller, if it is from the pool <see cref="ByteArrays"/>; otherwise returns null. After a
+    /// success, only <see cref="Release"/> may be called on the frame.
+    /// </summary>
     public byte[]? TryTakeArray()
     {
         if (Bytes.Length <= Limits.FrameBytesKept)

@@ -9,8 +9,11 @@ namespace Wetware.Rpc.Transport;
 /// directly into its own memory. That memory grows with what has arrived: a peer that only announces a large frame gets little. Invariant:
 /// the size of a frame is checked before memory is allocated for it.
 /// </summary>
-/// <param name="frameBytesMax">The largest frame.</param>
-/// <param name="mayRest">Whether <see cref="Rest"/> is used. If so, the buffer comes from the shared pool and is not pinned.</param>
+/// <param name="frameBytesMax">The maximum size of a frame in bytes.</param>
+/// <param name="mayRest">
+/// Whether the receiver calls <see cref="Rest"/> to give up the receive buffer while idle. If so, that buffer comes from the array pool and
+/// is not pinned.
+/// </param>
 internal sealed class FrameAssembler(int frameBytesMax, bool mayRest = false)
 {
     private byte[] _shared = mayRest ? [] : GC.AllocateUninitializedArray<byte>(Limits.ReceiveBytes, pinned: true);

@@ -1,6 +1,9 @@
 namespace Wetware.Rpc.Transport;
 
-/// <summary>Carries frames between two peers. <see cref="Transports"/> creates it, and one <see cref="RpcConnection"/> owns it.</summary>
+/// <summary>
+/// Carries frames (encoded messages, each with its table of segment sizes) between two peers. <see cref="Transports"/> creates it, and one
+/// <see cref="RpcConnection"/> owns it.
+/// </summary>
 public abstract class FrameTransport
 {
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -25,7 +25,7 @@ internal interface ITransportSink
     void Received(Frame frame);
 
     /// <summary>Called after the last frame of a batch.</summary>
-    /// <param name="partialBytes">The memory of the frame that has partly arrived.</param>
+    /// <param name="partialBytes">The bytes allocated for a large frame that has partly arrived; 0 if there is none.</param>
     void BatchEnds(int partialBytes);
 
     /// <summary>
@@ -33,7 +33,7 @@ internal interface ITransportSink
     /// </summary>
     TimeSpan NextPause();
 
-    /// <summary>The transport has ended.</summary>
+    /// <summary>Called when the transport has ended.</summary>
     void Ended(CloseReason reason);
 
     /// <summary>Swaps the list of waiting messages for an empty one. The transport releases each message after writing it.</summary>

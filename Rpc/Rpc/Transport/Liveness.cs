@@ -14,7 +14,7 @@ internal static class Liveness
     /// <summary>Seconds between probes.</summary>
     public const int IntervalSeconds = 5;
 
-    /// <summary>The number of probes without an answer before the connection closes.</summary>
+    /// <summary>The number of unanswered probes after which the connection closes.</summary>
     public const int QuestionsMax = 3;
 
     /// <summary>Enables keep-alive. Does nothing for a socket that is not TCP, such as a Unix socket.</summary>

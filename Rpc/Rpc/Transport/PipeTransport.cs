@@ -6,8 +6,8 @@ using Wetware.Core;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>A transport over System.IO.Pipelines: a stream such as TLS, or two pipes in memory.</summary>
-/// <param name="pipe">Its two ends; owned.</param>
-/// <param name="peer">The name of the peer, for people.</param>
+/// <param name="pipe">The input and the output. The transport owns both.</param>
+/// <param name="peer">The name of the peer, for logs and error messages.</param>
 /// <param name="isStream">Whether completing the output writes the remaining bytes, and so may block for ever.</param>
 internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream) : FrameTransport
 {

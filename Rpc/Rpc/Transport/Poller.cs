@@ -31,10 +31,11 @@ internal sealed unsafe partial class Poller
     private readonly Guard _guard;
     private readonly ITimer _watchdog;
 
-    // Invariant: negative if there is no polling thread, and then there are no watches.
+    // The epoll descriptor. Invariant: negative if there is no polling thread, and then there are no watches.
     private int _epoll = -1;
 
-    // Invariant: while a receiver runs on the polling thread, the watchdog is armed.
+    // The socket whose receiver is running on the polling thread. Invariant: while there is one, the watchdog is armed. The watchdog is the
+    // timer that replaces a blocked polling thread.
     private Watch? _running;
     private bool _isArmed;
     private bool _hasMoved;
@@ -51,7 +52,7 @@ internal sealed unsafe partial class Poller
 
     /// <summary>Calls a receiver whenever its socket has bytes or has ended. The socket must stay open until it is removed.</summary>
     /// <param name="socket">The socket.</param>
-    /// <param name="guard">The guard of the socket's connection, which ends it after an exception.</param>
+    /// <param name="guard">The guard of the socket's connection, which ends that connection if the receiver throws.</param>
     /// <param name="receive">The receiver. It never runs concurrently with itself, and it may find no bytes.</param>
     /// <param name="isDue">Whether to call the receiver once without an event.</param>
     /// <returns>False if the system's limit of descriptors or of watched sockets is reached, or the poller has failed.</returns>
@@ -80,7 +81,7 @@ internal sealed unsafe partial class Poller
         return false;
     }
 
-    /// <summary>Stops watching a socket. Only its own receiver calls this.</summary>
+    /// <summary>Stops watching a socket. Only that socket's receiver may call this.</summary>
     public void Remove(Socket socket)
     {
         lock (_gate)
@@ -100,7 +101,8 @@ internal sealed unsafe partial class Poller
         _watchdog.Change(TimeSpan.FromMilliseconds(Limits.PollerBlockedMilliseconds), Timeout.InfiniteTimeSpan);
 
     /// <summary>
-    /// Fails all connections of this poller, because no thread may be left to receive for them. Later connections use the thread pool.
+    /// Fails all connections of this poller, because no thread may be left to receive for them. Sockets that are later assigned to this
+    /// poller receive on the thread pool instead.
     /// </summary>
     private void Fail(Exception fault)
     {

@@ -8,12 +8,12 @@ namespace Wetware.Rpc.Transport;
 /// Makes a zero-byte read wait for input, which not every stream does. It reads ahead into a small buffer, so an idle connection needs no
 /// large one.
 /// </summary>
-/// <param name="stream">Owned.</param>
+/// <param name="stream">The inner stream, which is disposed with this one.</param>
 internal sealed class ReadAheadStream(Stream stream) : SequentialStream(FileAccess.Read)
 {
     /// <summary>
-    /// The size of the read-ahead buffer, which most calls fit in. It is deliberately not a multiple of 8: frames consist of 8-byte words,
-    /// so a read that fills the buffer ends inside a frame, and more bytes must follow.
+    /// The size of the read-ahead buffer in bytes, which most RPC calls fit in. It is deliberately not a multiple of 8: frames consist of
+    /// 8-byte words, so a read that fills the buffer ends inside a frame, and more bytes must follow.
     /// </summary>
     private const int AheadBytes = 1023;
 
@@ -41,7 +41,7 @@ internal sealed class ReadAheadStream(Stream stream) : SequentialStream(FileAcce
             return await stream.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
         }
 
-        // The copy always fits, because the pipe's reader offers a buffer of at least 1 KiB.
+        // The copy always fits, because the only caller, a PipeReader, offers a buffer of at least 1 KiB.
         Invariant.Check(unread.TryCopyTo(buffer));
         _unread = null;
         return unread.Length;

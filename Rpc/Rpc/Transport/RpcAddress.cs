@@ -16,7 +16,7 @@ public static class RpcAddress
 
     /// <summary>Connects. TLS checks the server's certificate against the trusted roots of the system.</summary>
     /// <param name="address">The server.</param>
-    /// <param name="cancellationToken">Stops waiting. A named pipe is waited for until it exists.</param>
+    /// <param name="cancellationToken">Cancels the attempt. If a named pipe does not exist yet, this method waits until it does.</param>
     /// <exception cref="ArgumentException">The address has another form.</exception>
     public static async Task<FrameTransport> ConnectAsync(Uri address, CancellationToken cancellationToken)
     {
@@ -38,8 +38,11 @@ public static class RpcAddress
         }
     }
 
-    /// <summary>Waits for one client of a named pipe. Keep a call pending, so that the pipe exists without a break.</summary>
-    /// <exception cref="IOException">The pipe cannot be created. This is thrown at once.</exception>
+    /// <summary>
+    /// Waits for one client of a named pipe. Call it again before you use the accepted connection, so that the pipe never ceases to exist
+    /// between two clients.
+    /// </summary>
+    /// <exception cref="IOException">The pipe cannot be created. The method throws this directly, not through its task.</exception>
     public static Task<FrameTransport> AcceptPipeAsync(Uri address, CancellationToken cancellationToken)
     {
         var pipe = new NamedPipeServerStream(

@@ -23,7 +23,10 @@ internal sealed class SendBatch
     /// <summary>The buffers to write next.</summary>
     public List<ArraySegment<byte>> Buffers => _buffers;
 
-    /// <summary>Takes messages from the sink, after the previous batch has been written.</summary>
+    /// <summary>
+    /// Prepares the buffers of the next write, unless some are still unwritten. Takes new messages from the sink only when all earlier ones
+    /// have been written.
+    /// </summary>
     public void Refill(ITransportSink sink)
     {
         if (IsEmpty)
@@ -62,7 +65,7 @@ internal sealed class SendBatch
         }
     }
 
-    /// <summary>Returns the buffer to the pool until the next message, so that an idle connection holds none.</summary>
+    /// <summary>Returns the buffer for small segments to the pool until the next message, so that an idle connection holds none.</summary>
     public void Rest()
     {
         Invariant.Check(IsEmpty);

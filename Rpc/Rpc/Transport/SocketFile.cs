@@ -11,7 +11,10 @@ internal static class SocketFile
         : OperatingSystem.IsWindows() ? unchecked((int)0x80070780)
         : 102;
 
-    /// <summary>Deletes the file if it is a socket on which no process listens. In all other cases, binding reports the error.</summary>
+    /// <summary>
+    /// Deletes the file if it is a socket on which no process listens. Any other file stays, so that the later attempt to bind to its path
+    /// reports the error.
+    /// </summary>
     public static void DeleteIfStale(UnixDomainSocketEndPoint endPoint)
     {
         var path = endPoint.ToString();

@@ -5,8 +5,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// The sending half of a <see cref="SocketTransport"/>. Each thread sends its own messages. If the socket is full, an extra thread sends
-/// the rest, so callers never wait for the peer to read. Safe for concurrent use.
+/// The sending half of a <see cref="SocketTransport"/>. The thread that calls <c>Flush</c> writes to the socket itself, unless another is
+/// doing so. If the socket is full, an extra thread sends the rest, so callers never wait for the peer to read. Safe for concurrent use.
 /// </summary>
 internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, string peer) : IWorkItem
 {
@@ -131,7 +131,8 @@ internal sealed class SocketSender(StreamSocket stream, ITransportSink sink, str
         }
     }
 
-    // This thread stays the only sender until the socket has accepted everything. After a shutdown, writes fail instead of waiting.
+    // The body of the extra sending thread. It stays the only sender until the socket has accepted everything. After a shutdown, writes
+    // fail instead of waiting.
     private void WriteWhenRoom()
     {
         while (TryTakeOver())

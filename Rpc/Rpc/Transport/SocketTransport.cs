@@ -4,9 +4,10 @@ namespace Wetware.Rpc.Transport;
 
 /// <summary>
 /// A transport over a TCP or Unix socket. It has its own receiving thread, or shares a <see cref="Poller"/>. Compared with asynchronous
-/// receives, this saves two thread switches per message. Where there is no poller, it shares the thread pool.
+/// receives, this saves two thread switches per message. A poller is a thread that receives for many sockets with epoll. Where there is
+/// none, as outside Linux, a transport without its own thread receives on the thread pool.
 /// </summary>
-/// <param name="stream">Sends and receives; owned.</param>
+/// <param name="stream">The socket through which the transport sends and receives. The transport owns it.</param>
 internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
 {
     private ITransportSink? _sink;
@@ -47,8 +48,8 @@ internal sealed class SocketTransport(StreamSocket stream) : FrameTransport
         }
 
         _sender?.Flush();
-        // If the peer closed first, the receiver notices the end by itself. Close the socket only if it has its own thread: a poller gets
-        // no event for a closed descriptor.
+        // The shutdown fails if the connection has already ended, as when the peer closed first. The receiver then notices the end by
+        // itself. Close the socket only if it has its own receiving thread: a poller gets no event for a closed descriptor.
         if (!stream.TryShutDown() && stream.Waits)
         {
             stream.Socket.Close();

@@ -14,11 +14,12 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     /// <summary>The receiving threads of the socket's owner, such as a node.</summary>
     public ReceiveThreads Threads => threads;
 
-    /// <summary>Whether a receive waits for bytes. False if its thread serves other sockets too.</summary>
+    /// <summary>Whether a receive waits for bytes. False if the receiving thread serves other sockets too.</summary>
     public bool Waits { get; set; } = true;
 
     /// <summary>
-    /// Whether data is buffered above the socket, as with TLS. A receive would return it, but the system reports no event for it.
+    /// Whether data is buffered in this process, as decrypted bytes are with TLS. A receive would return it, but the system reports no
+    /// event for it.
     /// </summary>
     public virtual bool HasMore => false;
 
@@ -52,7 +53,7 @@ internal abstract class StreamSocket(Socket socket, ReceiveThreads threads) : ID
     public virtual ValueTask<int> ReceiveNothingAsync() => socket.ReceiveAsync(Memory<byte>.Empty);
 
     /// <summary>Receives bytes.</summary>
-    /// <param name="room">Filled first; not empty.</param>
+    /// <param name="room">The first buffer to fill. It must not be empty.</param>
     /// <param name="behind">Filled when the first buffer is full. May be empty.</param>
     /// <returns>
     /// The number of received bytes; 0 at the end of the stream; -1 if no bytes are ready and <see cref="Waits"/> is false.

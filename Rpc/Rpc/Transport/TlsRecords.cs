@@ -7,8 +7,8 @@ namespace Wetware.Rpc.Transport;
 
 /// <summary>
 /// The inner stream of a TLS stream, which carries the encrypted bytes. After the handshake, it does no I/O by itself: a read waits until
-/// its owner calls <see cref="Receive"/>, and written bytes wait for <see cref="TrySend"/>. It holds buffers only while they contain bytes.
-/// For one receiver and one sender at a time.
+/// the <c>TlsSocket</c> that owns this stream calls <see cref="Receive"/>, and written bytes wait for <see cref="TrySend"/>. It holds
+/// buffers only while they contain bytes. For one receiver and one sender at a time.
 /// </summary>
 internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAccess.ReadWrite), IValueTaskSource<int>
 {
@@ -45,7 +45,7 @@ internal sealed class TlsRecords(StreamSocket socket) : SequentialStream(FileAcc
         }
     }
 
-    /// <summary>Makes room for more written bytes.</summary>
+    /// <summary>Grows the buffer of unsent bytes, so that <c>count</c> more bytes fit.</summary>
     public void Reserve(int count)
     {
         if (_unsent.Offset + _unsent.Count + count > (_unsent.Array?.Length ?? 0))

@@ -17,10 +17,11 @@ internal sealed class TlsSocket : StreamSocket
     // A pending zero-byte read. It completes when the stream has decrypted bytes, or has ended, and holds no buffer until then.
     private ValueTask<int> _decrypted;
 
-    /// <param name="socket">Connected; owned.</param>
+    /// <param name="socket">A connected socket, which this object then owns.</param>
     /// <param name="wrap">
-    /// Makes the TLS stream over the encrypted one. After the handshake, a read of no bytes must wait for decrypted bytes and complete on
-    /// the thread that received them. That stream may send only during a write.
+    /// Creates the TLS stream on top of the stream of encrypted bytes. After the handshake, a zero-byte read of the TLS stream must wait
+    /// for decrypted bytes and complete on the thread that received them. The TLS stream must write to its inner stream only while it is
+    /// itself being written to.
     /// </param>
     public TlsSocket(StreamSocket socket, Func<Stream, Stream> wrap)
         : base(socket.Socket, socket.Threads)

@@ -11,8 +11,8 @@ namespace Wetware.Rpc.Transport;
 public static class Transports
 {
     /// <summary>
-    /// Creates a transport over a connected stream socket, TCP or Unix. The transport owns the socket. No asynchronous operation may have
-    /// been used on it before.
+    /// Creates a transport over a connected stream socket, TCP or Unix. The transport owns the socket. Do not pass a socket on which an
+    /// asynchronous operation has been used.
     /// </summary>
     public static FrameTransport FromSocket(Socket socket)
     {
@@ -22,7 +22,7 @@ public static class Transports
 
     /// <summary>Creates a transport over a stream, such as a TLS stream. The transport owns the stream.</summary>
     /// <param name="stream">Readable and writable.</param>
-    /// <param name="peer">The name of the peer, for people.</param>
+    /// <param name="peer">The name of the peer, for logs and error messages.</param>
     public static FrameTransport FromStream(Stream stream, string peer)
     {
         ArgumentNullException.ThrowIfNull(stream);
@@ -30,8 +30,11 @@ public static class Transports
     }
 
     /// <summary>Creates a transport over the binary messages of an open WebSocket. The transport owns the socket.</summary>
-    /// <param name="socket">Each frame is sent as one message, as in C++. A received message can also hold several, or a part.</param>
-    /// <param name="peer">The name of the peer, for people.</param>
+    /// <param name="socket">
+    /// The WebSocket. Each RPC frame is sent as one WebSocket message, as in the C++ implementation. A received WebSocket message can also
+    /// hold several frames, or part of one.
+    /// </param>
+    /// <param name="peer">The name of the peer, for logs and error messages.</param>
     public static FrameTransport FromWebSocket(WebSocket socket, string peer)
     {
         var input = WebSocketStream.Create(socket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero);
@@ -43,8 +46,8 @@ public static class Transports
     }
 
     /// <summary>Creates a transport over a pipe. The transport owns the pipe.</summary>
-    /// <param name="pipe">Its two ends.</param>
-    /// <param name="peer">The name of the peer, for people.</param>
+    /// <param name="pipe">The input from the peer and the output to it.</param>
+    /// <param name="peer">The name of the peer, for logs and error messages.</param>
     public static FrameTransport FromPipe(IDuplexPipe pipe, string peer)
     {
         ArgumentNullException.ThrowIfNull(pipe);

@@ -5,10 +5,10 @@ using Wetware.Core.Files;
 namespace Wetware.Rpc.Transport;
 
 /// <summary>
-/// Sends each frame as exactly one binary message. The C++ implementation fails on a message with a partial frame, and ignores a second
-/// frame in a message.
+/// Sends each frame (one encoded RPC message) as exactly one binary WebSocket message. The C++ implementation fails on a message with a
+/// partial frame, and ignores a second frame in a message.
 /// </summary>
-/// <param name="socket">Borrowed.</param>
+/// <param name="socket">The WebSocket. This stream does not dispose it.</param>
 internal sealed class WebSocketOutput(WebSocket socket) : SequentialStream(FileAccess.Write)
 {
     // The number of bytes of the current frame that have not been written yet. A write never ends inside a segment table.

@@ -4,7 +4,8 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// Ends the protocol on a connection: fails everything that depends on it, and releases every reference. Runs under the connection's lock.
+/// Ends the protocol on a connection: fails every call and promise that depends on the connection, and releases every reference. Runs under
+/// the connection's lock.
 /// </summary>
 internal static class Closing
 {

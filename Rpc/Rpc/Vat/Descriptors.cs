@@ -11,7 +11,7 @@ namespace Wetware.Rpc.Vat;
 internal sealed class Descriptors(Tables tables)
 {
     /// <summary>Writes the capability table of an outgoing message.</summary>
-    /// <param name="message">Its content is complete.</param>
+    /// <param name="message">The message. Its parameters or results must be complete.</param>
     /// <param name="exports">Receives the id of every export whose count increased.</param>
     /// <param name="effects">Receives an action for each exported promise, which subscribes to its resolution.</param>
     /// <returns>Whether there are any capabilities.</returns>
@@ -102,9 +102,9 @@ internal sealed class Descriptors(Tables tables)
         }
     }
 
-    /// <summary>Finds the target of a promised answer.</summary>
+    /// <summary>Finds the capability that a PromisedAnswer names: one at a path in the results of an earlier call of the peer.</summary>
     /// <param name="promised">A PromisedAnswer.</param>
-    /// <param name="call">The call that the answer belongs to, if it still exists.</param>
+    /// <param name="call">That earlier call; null if it has already been removed from the answer table.</param>
     /// <returns>The caller owns one reference.</returns>
     public ClientHook FindPromised(StructReader promised, out IncomingCall? call)
     {
@@ -129,7 +129,7 @@ internal sealed class Descriptors(Tables tables)
     /// <summary>Releases references to an export, and removes the export when none are left.</summary>
     /// <param name="id">The id from the peer.</param>
     /// <param name="count">The number of references to release.</param>
-    /// <param name="effects">Gets the hook to release.</param>
+    /// <param name="effects">Receives the action that releases the export's hook, if the export is removed.</param>
     public void Release(uint id, uint count, List<Effect> effects)
     {
         var export = FindExport(id);

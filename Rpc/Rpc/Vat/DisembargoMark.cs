@@ -3,10 +3,11 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// A Disembargo message from the peer. It follows the route of the calls that the peer sent before it, and is then echoed, which tells the
-/// peer that those calls were delivered.
+/// A Disembargo message from the peer, which holds back its new calls to a resolved promise (an embargo) until it gets the echo. The
+/// message follows the route of the calls that the peer sent earlier, and is then echoed, which tells the peer that those calls were
+/// delivered.
 /// </summary>
-/// <param name="link">Where the answer goes.</param>
+/// <param name="link">The connection over which the echo is sent.</param>
 /// <param name="embargoId">The id that the peer has given the embargo.</param>
 /// <param name="first">
 /// The first hook (call target) on the route. Borrowed: the marker arrives before the code that started it releases this hook.

@@ -18,10 +18,10 @@ internal enum EffectKind
     /// <summary>Fail a call with an error.</summary>
     Fail,
 
-    /// <summary>Settle a promise.</summary>
+    /// <summary>Resolve a promise to its target.</summary>
     Settle,
 
-    /// <summary>Listen to a promise.</summary>
+    /// <summary>Subscribe a listener to the resolution of a promise.</summary>
     Listen,
 
     /// <summary>Notify a callee that its call was canceled.</summary>
@@ -33,7 +33,7 @@ internal enum EffectKind
     /// <summary>Release a reference to a message.</summary>
     Drop,
 
-    /// <summary>Release a call of the peer that the table has removed.</summary>
+    /// <summary>Release a call of the peer that has been removed from the answer table.</summary>
     Forget,
 
     /// <summary>Forward the waiting calls to capabilities in a call's future results, if the source of those results is known.</summary>
@@ -42,6 +42,6 @@ internal enum EffectKind
     /// <summary>Notify the listeners of a remote promise that it has been resolved.</summary>
     Announce,
 
-    /// <summary>Give a caller the results of a tail call that the peer made.</summary>
+    /// <summary>Complete an outgoing call with the results of the tail call that the peer made back to this side to answer it.</summary>
     TakeResults,
 }

@@ -7,7 +7,8 @@ namespace Wetware.Rpc.Vat;
 internal static class EffectLists
 {
     /// <summary>
-    /// The size of the largest list that is kept for reuse. Closing a connection can produce one effect for each of its calls.
+    /// The capacity, in effects, of the largest list that is kept for reuse. Closing a connection can produce one effect for each of its
+    /// calls.
     /// </summary>
     private const int KeptMax = 256;
 

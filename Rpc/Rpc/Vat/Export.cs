@@ -14,7 +14,7 @@ internal sealed class Export(ClientHook hook)
     /// </summary>
     public ClientHook Key { get; set; } = hook;
 
-    /// <summary>How often the capability was sent, minus the references that the peer has released. Invariant: at least 1.</summary>
+    /// <summary>How many times the capability was sent, minus the references that the peer has released. Invariant: at least 1.</summary>
     public long References { get; set; } = 1;
 
     /// <summary>Whether the capability was sent as a promise, and the peer has not been sent its resolution yet.</summary>

@@ -3,7 +3,9 @@ using Wetware.Rpc.Hooks;
 namespace Wetware.Rpc.Vat;
 
 /// <summary>
-/// The connection as the protocol core sees it. It provides the objects that other threads also use, which have their own locks.
+/// The connection, as the code that updates the protocol's tables sees it. Through this interface, that code creates and uses calls and
+/// promises, which have their own locks because other threads also use them. A question is a call as its sender tracks it, and an answer is
+/// a call as its receiver tracks it.
 /// </summary>
 internal interface IVatLink : ILink
 {
@@ -12,7 +14,9 @@ internal interface IVatLink : ILink
     /// <param name="interfaceId">The interface that declares the method.</param>
     /// <param name="methodId">The method's ordinal.</param>
     /// <param name="parameters">The parameters. Ownership passes to this method. Null for the bootstrap question.</param>
-    /// <param name="keepsResults">Whether the peer wants the results to stay here.</param>
+    /// <param name="keepsResults">
+    /// Whether the peer asked this side to keep the results instead of sending them, because the call is a tail call.
+    /// </param>
     IncomingCall NewAnswer(uint answerId, ulong interfaceId, ushort methodId, RpcMessage? parameters, bool keepsResults);
 
     /// <summary>

@@ -107,8 +107,8 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
         var id = body.GetUInt32(Wire.FinishQuestionId);
         if (!tables.Answers.TryGet(id, out var call))
         {
-            // An answer without capabilities is dropped at once, and its Return says that no Finish is needed. Older peers send Finish
-            // anyway, which is not an error.
+            // If a call's results have no capabilities, this side forgets the call as soon as it returns, and the Return says that no
+            // Finish is needed. Older peers send Finish anyway, which is not an error.
             if (!tables.EarlyDropped.Contains(id))
             {
                 throw new ProtocolException($"a finish for question {id}, which is not open");

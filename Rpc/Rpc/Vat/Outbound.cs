@@ -11,7 +11,7 @@ namespace Wetware.Rpc.Vat;
 internal sealed class Outbound(Tables tables, Descriptors descriptors)
 {
     /// <summary>Asks for the peer's bootstrap capability.</summary>
-    /// <returns>The question. The call must be bound to it before the connection's lock is released.</returns>
+    /// <returns>The id of the question. The call must be bound to it before the connection's lock is released.</returns>
     public uint Bootstrap(OutgoingCall call)
     {
         var id = AddQuestion(call);
@@ -24,7 +24,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// <param name="call">The call. This method takes ownership of its parameters' message.</param>
     /// <param name="keepResults">Whether the peer must keep the results, because a Return of this side will refer to them.</param>
     /// <param name="effects">Receives an action for each exported promise, which subscribes to its resolution.</param>
-    /// <returns>The question. The call must be bound to it before the connection's lock is released.</returns>
+    /// <returns>The id of the question. The call must be bound to it before the connection's lock is released.</returns>
     public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, List<Effect> effects)
     {
         Invariant.Check(target.Resolution is null && call.Params is not null);
@@ -68,7 +68,8 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
             return;
         }
 
-        // The outcome is kept: for pipelined calls, or for the question that will refer to this answer.
+        // The results or the error stay in memory until the peer sends Finish, so count them. Pipelined calls may need them, as may a
+        // question of this side that takes its results from this answer.
         results?.Seal();
         Hold(call, HeapCosts.Answer + (results?.HeapBytes ?? (HeapCosts.Error + (2L * error!.Message.Length))));
         if (!call.IsOnlyPipelined)
@@ -81,7 +82,10 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         }
     }
 
-    /// <summary>Answers a call with the results of a question of this side. The peer keeps those results.</summary>
+    /// <summary>
+    /// Answers a call of the peer by telling it to use the results of a question of this side (a tail call). The peer produces and keeps
+    /// those results, so they are never sent.
+    /// </summary>
     public void ReturnFromOther(IncomingCall call, uint questionId)
     {
         Invariant.Check(!call.IsReturned && !call.IsForgotten);
@@ -101,7 +105,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         }
     }
 
-    /// <summary>Drops an answer from its table.</summary>
+    /// <summary>Removes a call of the peer from the answer table.</summary>
     public void Forget(IncomingCall call, List<Effect> effects)
     {
         Invariant.Check(!call.IsForgotten);
@@ -195,7 +199,9 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// </summary>
     /// <param name="hook">The promise. It must not have been redirected yet.</param>
     /// <param name="target">The target. The hook takes over one reference.</param>
-    /// <param name="leadsHere">Whether the peer sends the earlier calls back to this side, even if they leave it again.</param>
+    /// <param name="leadsHere">
+    /// Whether the peer forwards the earlier calls back to this side, even if this side then passes them to the peer again.
+    /// </param>
     /// <param name="effects">Receives the action that notifies the promise's listeners.</param>
     /// <returns>The promise where later calls wait for the earlier ones; null if they need not wait. Borrowed.</returns>
     public PromiseHook? Redirect(RemoteHook hook, ClientHook target, bool leadsHere, List<Effect> effects)
@@ -225,7 +231,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         if (staysThere && hook.HasBeenCalled)
         {
             // The new target may later resolve to this side too. An embargo is then needed for the earlier calls, so the target inherits
-            // the flag.
+            // HasBeenCalled.
             ((ImportHook)target).HasBeenCalled = true;
         }
 

@@ -16,10 +16,10 @@ internal sealed class Question
     /// <summary>References to capabilities in the results. Invariant: Finish is not sent while there are any.</summary>
     public List<PipelineHook> Pipelines { get; } = [];
 
-    /// <summary>The exports in the parameters, one entry per reference.</summary>
+    /// <summary>The export ids of this side's capabilities in the parameters, one entry per reference.</summary>
     public List<uint> ParamExports { get; } = [];
 
-    /// <summary>Whether Finish was sent before Return arrived.</summary>
+    /// <summary>Whether this side has sent Finish for the call. If the peer's Return has not arrived yet, that cancels the call.</summary>
     public bool IsFinished { get; set; }
 
     /// <summary>Whether Return has arrived, but other messages still refer to the question.</summary>
@@ -28,7 +28,10 @@ internal sealed class Question
     /// <summary>Increases with each use of this object.</summary>
     public uint Generation { get; private set; }
 
-    /// <summary>Whether the peer was asked to keep the results for another call.</summary>
+    /// <summary>
+    /// Whether this is a tail call: the peer was asked to keep the results, and to use them as the results of a call that it made to this
+    /// side.
+    /// </summary>
     public bool IsTail { get; set; }
 
     /// <summary>Clears the object for its next use.</summary>

@@ -22,7 +22,8 @@ internal sealed class Returns(Tables tables, Descriptors descriptors, Outbound o
         var brings = !question.IsFinished && body.GetUInt16(Wire.ReturnTag) == Wire.Results;
         if (brings)
         {
-            // This must happen before the parameters' capabilities are released, because the results may refer to the same exports.
+            // Read the capabilities of the results before those of the parameters are released, because the results may refer to the same
+            // exports.
             message.UsePayload(body.GetPointer(Wire.ReturnPayload).GetStruct());
             descriptors.Read(message);
         }

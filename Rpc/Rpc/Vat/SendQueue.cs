@@ -11,15 +11,15 @@ internal sealed class SendQueue
     private bool _isDue;
     private long _bytes;
 
-    /// <summary>The memory of the messages that wait, including the batch that is being written.</summary>
+    /// <summary>The memory in bytes of the messages that wait, including the batch that is being written.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Whether no message waits besides the batch that is being written.</summary>
     public bool IsEmpty => Volatile.Read(ref _count) == 0;
 
     /// <summary>
-    /// Whether a message waits that must be sent now. Needs no lock, because a thread that adds a message checks afterwards whether it must
-    /// send.
+    /// Whether a message waits that must be sent now. It can be read without the connection's lock. A stale value loses no message, because
+    /// the thread that adds a message tries to send afterwards.
     /// </summary>
     public bool IsDue => Volatile.Read(ref _isDue);
 

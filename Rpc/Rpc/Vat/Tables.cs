@@ -17,7 +17,8 @@ internal sealed class Tables(IVatLink link)
     public SlotTable<Question> Questions { get; } = new();
 
     /// <summary>
-    /// Whether answers may be delayed to share a packet. True only if something flushes them when no other message follows.
+    /// Whether answers may be delayed to share a packet. True only if the connection checks periodically for a silent peer, because that
+    /// check also sends delayed answers when no other message follows.
     /// </summary>
     public bool CanAnswersWait { get; init; }
 
@@ -28,8 +29,8 @@ internal sealed class Tables(IVatLink link)
     public int PeerCallsMax { get; init; } = Limits.PeerCallsMax;
 
     /// <summary>
-    /// The memory of returned calls that are kept until the peer finishes them, in bytes. Written under the connection's lock; readable
-    /// without it.
+    /// The memory of returned calls that are kept until the peer sends Finish for them, in bytes. Written under the connection's lock;
+    /// readable without it.
     /// </summary>
     public long HeldResultBytes
     {
@@ -40,7 +41,7 @@ internal sealed class Tables(IVatLink link)
     /// <summary>Capabilities that were sent to the peer.</summary>
     public SlotTable<Export> Exports { get; } = new();
 
-    /// <summary>The ids of the exports by their hook.</summary>
+    /// <summary>The ids of the exports by their hook (the target of a capability reference).</summary>
     public Dictionary<ClientHook, uint> ExportIds { get; } = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Capabilities that the peer sent.</summary>
