@@ -7,7 +7,8 @@ namespace Wetware.Raft;
 public enum ConfChangeTransition : byte
 {
     /// <summary>
-    /// Directly if at most one voter changes. Otherwise through a joint configuration that the leader leaves automatically.
+    /// Directly if the <see cref="ConfChangeV2"/> lists at most one change. Otherwise through a joint configuration that the leader leaves
+    /// automatically.
     /// </summary>
     Auto = 0,
 

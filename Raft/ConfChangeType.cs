@@ -6,7 +6,7 @@ public enum ConfChangeType : byte
     /// <summary>Adds a voter, or promotes a learner.</summary>
     AddNode = 0,
 
-    /// <summary>Remove a voter or learner.</summary>
+    /// <summary>Removes a voter or learner.</summary>
     RemoveNode = 1,
 
     /// <summary>Changes nothing in the configuration. The entry only informs the application about a member.</summary>

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Wetware.Raft;
 
 /// <summary>
-/// A set of changes that take effect together. They use a joint configuration if the transition or their number requires one (Ongaro 2014,
-/// section 4.3). An empty set with the automatic transition ends the current joint configuration.
+/// A set of changes that take effect together. They use a joint configuration if the transition asks for one, or if there is more than one
+/// change (Ongaro 2014, section 4.3). An empty set with the automatic transition ends the current joint configuration.
 /// </summary>
 /// <param name="Transition">Whether and how a joint configuration is used.</param>
 /// <param name="Changes">The changes, made in this order.</param>

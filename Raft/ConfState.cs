@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Raft;
 
 /// <summary>
-/// The configuration of a group, as snapshots contain it. Immutable. It is joint while <see cref="VotersOutgoing"/> is not empty: every
-/// decision then needs a majority of both sets of voters (Ongaro 2014, section 4.3).
+/// The members of a Raft group and their roles, in the form that snapshots store. Immutable. It is joint while <see cref="VotersOutgoing"/>
+/// is not empty: every decision then needs a majority of both sets of voters (Ongaro 2014, section 4.3).
 /// </summary>
 public sealed class ConfState
 {

@@ -23,7 +23,7 @@ public readonly record struct Entry(Term Term, LogIndex Index, EntryType Type, R
 
     /// <summary>
     /// The size of the entry for the limits on messages and on entries being applied, in bytes. It is the size in etcd/raft's protocol
-    /// buffer encoding, so that both split batches at the same entry. That encoding omits the type of a normal entry.
+    /// buffer encoding, so that this library and etcd/raft split batches at the same entry. That encoding omits the type of a normal entry.
     /// </summary>
     public ulong EncodedBytes
     {

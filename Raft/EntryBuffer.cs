@@ -17,7 +17,7 @@ public sealed class EntryBuffer
     /// <summary>The entries. Valid until the next change of the buffer.</summary>
     public ReadOnlySpan<Entry> Span => _items.AsSpan(0, Count);
 
-    /// <summary>All entries, until <see cref="Clear"/>.</summary>
+    /// <summary>All entries. Valid until <see cref="Clear"/>.</summary>
     public ReadOnlyMemory<Entry> Memory => new(_items, 0, Count);
 
     /// <summary>The entry at <paramref name="position"/>, from 0.</summary>

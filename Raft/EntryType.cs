@@ -13,8 +13,9 @@ public enum EntryType : byte
     ConfChangeV2 = 2,
 
     /// <summary>
-    /// A configuration change that the leader found invalid when it was proposed. There is nothing to apply. The proposer can recognise the
-    /// rejection by the entry's index. etcd/raft uses a normal entry instead.
+    /// A configuration change that the leader found invalid when it was proposed. There is nothing to apply. The entry takes the place of
+    /// the change, so the proposer learns of the rejection by finding this type at its proposal's index. etcd/raft uses a normal entry
+    /// instead.
     /// </summary>
     Refused = 3,
 }

@@ -13,7 +13,7 @@ public readonly record struct HardState(Term Term, NodeId Vote, LogIndex Commit)
 {
     /// <summary>
     /// The last entry that the member has acknowledged and lost, according to a leader; zero if none is lost. Until the entries are
-    /// restored, the member must remember this, because its vote could elect a leader without them.
+    /// restored, the member must remember this, because its vote could otherwise elect a leader that lacks them.
     /// </summary>
     public LogIndex LostUpTo { get; init; }
 

@@ -12,7 +12,10 @@ public interface IRaftStorage
     /// <summary>The hard state that was persisted last. Read once, when the node starts.</summary>
     HardState HardState { get; }
 
-    /// <summary>The configuration at the last applied entry that is known at the start. Read once, when the node starts.</summary>
+    /// <summary>
+    /// The group's configuration as of the last entry that counts as applied when the node starts, such as that of the latest snapshot.
+    /// Read once, when the node starts.
+    /// </summary>
     ConfState ConfState { get; }
 
     /// <summary>The first index whose entry can be read: the one after the snapshot's, or 1 if there is no snapshot.</summary>
@@ -32,9 +35,9 @@ public interface IRaftStorage
     LogRead Entries(LogIndex from, LogIndex until, ulong bytesMax, EntryBuffer destination);
 
     /// <summary>
-    /// Returns the first entry of [<paramref name="from"/>, <paramref name="until"/>) that may change the configuration or cannot be read;
-    /// <paramref name="until"/> if there is none. It does not read payloads, because the core calls this before each candidacy for all
-    /// entries that have not been applied.
+    /// Returns the index of the first entry of [<paramref name="from"/>, <paramref name="until"/>) that may change the configuration or
+    /// cannot be read; <paramref name="until"/> if there is none. It does not read payloads, because the core calls this before each
+    /// candidacy for all entries that have not been applied.
     /// </summary>
     LogIndex FindConfChange(LogIndex from, LogIndex until);
 

@@ -1,6 +1,6 @@
 namespace Wetware.Raft;
 
-/// <summary>The limits of this project, each with its unit and reason.</summary>
+/// <summary>The limits of the Raft consensus core, each with its unit and reason.</summary>
 public static class Limits
 {
     /// <summary>
@@ -29,7 +29,9 @@ public static class Limits
     /// </summary>
     public const int InflightMessagesDefault = 256;
 
-    /// <summary>The default limit on the bytes of appends in flight to one follower; at least one message.</summary>
+    /// <summary>
+    /// The default limit on the bytes of appends in flight to one follower. It must not be below the size limit of one message.
+    /// </summary>
     public const ulong InflightBytesDefault = 16 * MessageBytesDefault;
 
     /// <summary>The default limit on the payload bytes of a leader's uncommitted entries. Above it, proposals are dropped.</summary>

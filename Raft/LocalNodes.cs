@@ -2,10 +2,13 @@ using Wetware.Core;
 
 namespace Wetware.Raft;
 
-/// <summary>Reserved ids for parts of this process. Members cannot have them, and messages from other processes cannot use them.</summary>
+/// <summary>
+/// Reserved node ids for the components of this process that store and apply entries. Members cannot have them, and messages from other
+/// processes cannot use them.
+/// </summary>
 public static class LocalNodes
 {
-    /// <summary>The part that persists the content of a <see cref="Ready"/>.</summary>
+    /// <summary>The component that persists the content of a <see cref="Ready"/>.</summary>
     public static NodeId AppendThread { get; } = new(ulong.MaxValue);
 
     /// <summary>The component that applies committed entries.</summary>

@@ -8,7 +8,9 @@ namespace Wetware.Raft;
 /// <param name="Match">The highest index up to which it is known to have all entries.</param>
 /// <param name="Next">The next index that will be sent to it.</param>
 /// <param name="IsLearner">Whether it receives entries without voting.</param>
-/// <param name="RecentActive">Whether it has been active since the last quorum check.</param>
+/// <param name="RecentActive">
+/// Whether the leader has heard from it since the last quorum check, which runs once per election timeout.
+/// </param>
 /// <param name="IsPaused">Whether sending to it is paused.</param>
 /// <param name="NeedsSnapshot">Whether it needs a snapshot.</param>
 /// <param name="RepairsUpTo">The last index of the acknowledged entries that it has lost; zero if it has lost none.</param>

@@ -99,7 +99,7 @@ public sealed class MemoryStorage : IRaftStorage
     /// <summary>Persists the hard state.</summary>
     public void SetHardState(HardState state) => HardState = state;
 
-    /// <summary>Replaces everything by a snapshot from a leader. Snapshots older than the current one are ignored.</summary>
+    /// <summary>Replaces everything by a snapshot from a leader. A snapshot that is not newer than the current one is ignored.</summary>
     /// <returns>Whether it was installed.</returns>
     public bool Install(Snapshot snapshot)
     {
@@ -139,7 +139,9 @@ public sealed class MemoryStorage : IRaftStorage
         (_offset, _offsetTerm) = (index, term);
     }
 
-    /// <summary>Appends entries, which replace the stored ones from the first index on. Compacted ones are skipped.</summary>
+    /// <summary>
+    /// Appends entries, which replace the stored ones from the index of the first given entry on. Compacted ones are skipped.
+    /// </summary>
     public void Append(ReadOnlySpan<Entry> entries)
     {
         if (entries.Length > 0 && entries[0].Index <= _offset)

@@ -17,12 +17,15 @@ public struct Message
     public bool Reject { get; set; }
 
     /// <summary>
-    /// A code of the host for a storage fault; zero if there is none. In an answer to a heartbeat, it is the follower's fault. In a
-    /// heartbeat, it is a fault of the leader, or of the majority that the leader needs. The core neither sets nor reads it.
+    /// A host-defined code for a storage fault; zero if there is none. In an answer to a heartbeat, it describes the follower's storage. In
+    /// a heartbeat, it describes the storage of the leader, or of the majority that the leader needs. The core neither sets nor reads it.
     /// </summary>
     public byte Trouble { get; set; }
 
-    /// <summary>Flags that a follower's host passes to the leader's host in an answer. The core neither sets nor reads them.</summary>
+    /// <summary>
+    /// Host-defined flags that the hosts of a leader and a follower exchange in heartbeats and their answers. The core neither sets nor
+    /// reads them.
+    /// </summary>
     public byte Hints { get; set; }
 
     /// <summary>The recipient.</summary>
@@ -31,7 +34,10 @@ public struct Message
     /// <summary>The sender, or the member that a local message is about.</summary>
     public NodeId From { get; set; }
 
-    /// <summary>The sender's term; zero in local and in forwarded messages.</summary>
+    /// <summary>
+    /// The sender's term. A pre-vote request and its grant carry the term of the planned election instead. It is zero in proposals, in read
+    /// index requests, and in local messages other than MsgStorageAppendResp.
+    /// </summary>
     public Term Term { get; set; }
 
     /// <summary>The term of the entry at <see cref="Index"/>, or at <see cref="RejectHint"/> in a rejection.</summary>
@@ -43,7 +49,9 @@ public struct Message
     /// </summary>
     public LogIndex Index { get; set; }
 
-    /// <summary>The leader's commit index.</summary>
+    /// <summary>
+    /// The leader's commit index. In a refused vote from a node that is no longer a voter, it is that node's commit index.
+    /// </summary>
     public LogIndex Commit { get; set; }
 
     /// <summary>
@@ -53,12 +61,15 @@ public struct Message
     public LogIndex RejectHint { get; set; }
 
     /// <summary>
-    /// A number whose meaning depends on the type: the round number of a heartbeat, which confirms reads (zero: none), the requester's id
-    /// for a read index request, or one of the constants below.
+    /// A number whose meaning depends on the type: the round number of a heartbeat, which confirms reads (zero: none), the number that the
+    /// caller chose to identify a read index request, or one of the constants below.
     /// </summary>
     public ulong Context { get; set; }
 
-    /// <summary>In a heartbeat or a vote: the time of the sender's host, in the host's units. The core neither sets nor reads it.</summary>
+    /// <summary>
+    /// In a heartbeat, or in an answer to a heartbeat or a vote request: a clock reading that the sender's host adds, in units that the
+    /// host chooses. The core neither sets nor reads it.
+    /// </summary>
     public ulong Time { get; set; }
 
     /// <summary>The entries of a batch, ascending and without gaps.</summary>
@@ -102,8 +113,8 @@ public struct Message
     public const ulong Quiesce = 1UL << 63;
 
     /// <summary>
-    /// <see cref="Context"/> of a MsgPreVote with which a restarted member only asks where the log of another one ends, and of the answer.
-    /// The answer is a rejection if there is a leader.
+    /// <see cref="Context"/> of a MsgPreVote that asks for no vote: a restarted member only asks where the recipient's log ends. The answer
+    /// has the same context. The answer is a rejection if there is a leader.
     /// </summary>
     public const ulong RollCall = 2;
 
@@ -117,8 +128,8 @@ public struct Message
     public const ulong CampaignTransfer = 1;
 
     /// <summary>
-    /// <see cref="Context"/> of a granted pre-vote from a member that may have forgotten votes in later terms. The candidate then jumps
-    /// ahead by a random number of terms.
+    /// <see cref="Context"/> of a granted pre-vote from a restarted member whose disk may be an older copy, without its votes in later
+    /// terms. The candidate then jumps ahead by a random number of terms, to avoid a term that already had a leader.
     /// </summary>
     public const ulong SkipTerms = 8;
 }

@@ -6,13 +6,15 @@ namespace Wetware.Raft;
 /// </summary>
 public enum MessageType : byte
 {
-    /// <summary>Local: campaign.</summary>
+    /// <summary>Local: campaign. Unused here, where <c>RawNode.Campaign</c> is a direct call.</summary>
     MsgHup = 0,
 
-    /// <summary>Local: send heartbeats.</summary>
+    /// <summary>Local: send heartbeats. Unused here, where a tick sends them directly.</summary>
     MsgBeat = 1,
 
-    /// <summary>Proposes the entries of a batch. Followers forward it to the leader if allowed.</summary>
+    /// <summary>
+    /// Proposes the entries of a batch. A follower forwards it to the leader if <c>RaftConfig.ForwardProposals</c> is set.
+    /// </summary>
     MsgProp = 2,
 
     /// <summary>Leader to follower: entries that follow (LogTerm, Index), and the commit index.</summary>
@@ -42,7 +44,7 @@ public enum MessageType : byte
     /// <summary>Local: the result of sending a snapshot to From.</summary>
     MsgSnapStatus = 11,
 
-    /// <summary>Local: the leader checks whether a quorum has been active.</summary>
+    /// <summary>Local: the leader checks whether a quorum has been active. Unused here, where a tick runs the check directly.</summary>
     MsgCheckQuorum = 12,
 
     /// <summary>Asks the leader to transfer its leadership to the member in From.</summary>
@@ -63,13 +65,13 @@ public enum MessageType : byte
     /// <summary>Voter to pre-candidate: says whether it would grant the vote.</summary>
     MsgPreVoteResp = 18,
 
-    /// <summary>Local: persist; see <see cref="Ready"/>.</summary>
+    /// <summary>Local: persist entries. Unused here, where a <see cref="Ready"/> carries that work.</summary>
     MsgStorageAppend = 19,
 
-    /// <summary>Local: everything up to (LogTerm, Index) is durable as of Term.</summary>
+    /// <summary>Local: the log is durable up to the entry (LogTerm, Index). Term is the node's term when it handed out the write.</summary>
     MsgStorageAppendResp = 20,
 
-    /// <summary>Local: apply; see <see cref="Ready"/>.</summary>
+    /// <summary>Local: apply entries. Unused here, where a <see cref="Ready"/> carries that work.</summary>
     MsgStorageApply = 21,
 
     /// <summary>Local: the entries are applied.</summary>

@@ -8,7 +8,7 @@ public sealed record RaftConfig
     /// <summary>The id of this member. Neither zero nor one of <see cref="LocalNodes"/>.</summary>
     public required NodeId Id { get; init; }
 
-    /// <summary>Where the log is read.</summary>
+    /// <summary>The storage from which the node reads its log, hard state and snapshot.</summary>
     public required IRaftStorage Storage { get; init; }
 
     /// <summary>
@@ -55,7 +55,8 @@ public sealed record RaftConfig
     public ulong MessageBytesMax { get; init; } = Limits.MessageBytesDefault;
 
     /// <summary>
-    /// The maximum size of the entries that were given to the host to apply and are not applied yet. 0 means <see cref="MessageBytesMax"/>.
+    /// The maximum size in bytes of the entries that were given to the host to apply and are not applied yet. 0 means
+    /// <see cref="MessageBytesMax"/>.
     /// </summary>
     public ulong ApplyingBytesMax { get; init; }
 
@@ -81,7 +82,8 @@ public sealed record RaftConfig
     public ReadMode ReadMode { get; init; } = ReadMode.Safe;
 
     /// <summary>
-    /// The largest drift between two members' clocks in an election timeout, in ticks, for leases. Less than <see cref="ElectionTicks"/>.
+    /// The most ticks by which two members' clocks can drift apart during one election timeout. A leader's read lease is shortened by this
+    /// much. Must be less than <see cref="ElectionTicks"/>.
     /// </summary>
     public int LeaseDriftTicks { get; init; } = 1;
 
@@ -89,8 +91,10 @@ public sealed record RaftConfig
     public bool ForwardProposals { get; init; } = true;
 
     /// <summary>
-    /// Whether a leader replaces invalid configuration changes by empty entries. Disable it only if another component serializes and checks
-    /// them. An invalid change is rejected in any case when it is applied.
+    /// Whether a leader replaces a proposed configuration change by an empty entry of type <c>Refused</c> if an earlier change is
+    /// unapplied, or if the change does not fit the joint state (only a joint configuration can be left, and it allows no other change).
+    /// Disable it only if another component checks changes and proposes them one at a time. An invalid change is rejected in any case when
+    /// it is applied.
     /// </summary>
     public bool ValidateConfChanges { get; init; } = true;
 
@@ -98,15 +102,15 @@ public sealed record RaftConfig
     public bool StepDownOnRemoval { get; init; } = true;
 
     /// <summary>
-    /// Whether a leader steps down, and no member campaigns, if its own storage has had writes but made nothing durable for an election
-    /// timeout. Otherwise, a leader with a hung disk could stay in office. Requires <see cref="CheckQuorum"/>.
+    /// Whether this node steps down as leader, and does not campaign, while its storage has had pending writes for an election timeout
+    /// without making any durable. Otherwise, a leader with a hung disk could stay in office. Requires <see cref="CheckQuorum"/>.
     /// </summary>
     public bool StepDownOnStalledStorage { get; init; } = true;
 
     /// <summary>
     /// The highest index that this node may have acknowledged and whose entry its storage has lost, for example by corruption; zero if
-    /// none. Until its log reaches that index again, the node does not vote or campaign, because its vote could elect a member without
-    /// entries that it had acknowledged. It asks the leader to send the lost entries again.
+    /// none. Until its log reaches that index again, the node does not vote or campaign, because its vote could elect a member that lacks
+    /// those entries. <c>LostTermMax</c> allows some votes. The node asks the leader to send the lost entries again.
     /// </summary>
     public LogIndex LostUpTo { get; init; }
 
@@ -118,15 +122,16 @@ public sealed record RaftConfig
     public Term LostTermMax { get; init; }
 
     /// <summary>
-    /// Whether a member that has run before asks the other voters for the ends of their logs before it votes or campaigns without a leader.
-    /// So it is safe to start it with an older copy of its disk, as long as a member with the missing entries answers.
+    /// Whether a restarted member that finds no leader asks the other voters where their logs end, before it votes or campaigns. It then
+    /// supports no log that is behind an answer. So it is safe to start the member with an older copy of its disk, as long as a member with
+    /// the missing entries answers.
     /// </summary>
     public bool AsksAfterRestart { get; init; }
 
     /// <summary>
-    /// Whether an election skips a random number of terms if a restarted member votes without an answer from every voter. That member's
-    /// disk may be an older copy, and the next term may have had a leader already. Requires <see cref="AsksAfterRestart"/> and
-    /// <see cref="PreVote"/>.
+    /// Whether an election skips a random number of terms if a restarted member votes before every voter has told it where its log ends.
+    /// That member's disk may be an older copy, and the next term may have had a leader already. Requires <see cref="AsksAfterRestart"/>
+    /// and <see cref="PreVote"/>.
     /// </summary>
     public bool SkipsTerms { get; init; }
 

@@ -36,13 +36,15 @@ public sealed class RawNode
     /// <summary>Leader and role.</summary>
     public SoftState SoftState => Core.SoftState;
 
-    /// <summary>The configuration in force here.</summary>
+    /// <summary>
+    /// The members and roles that are in force on this node: the result of the configuration changes that it has applied.
+    /// </summary>
     public ConfState ConfState => Core.Tracker.Config;
 
     /// <summary>The highest index that the host has reported as applied.</summary>
     public LogIndex Applied => Core.Apply.Applied;
 
-    /// <summary>While true, no committed entries are handed out. A host sets it when its state machine cannot keep up.</summary>
+    /// <summary>While true, no Ready contains committed entries to apply. A host sets it when its state machine cannot keep up.</summary>
     public bool HoldsApply
     {
         get => Core.Apply.IsHeld;
@@ -57,7 +59,7 @@ public sealed class RawNode
 
     /// <summary>
     /// Whether a configuration change is or may be in progress. Meanwhile, a leader replaces any further proposed change by an entry
-    /// without effect.
+    /// without effect, except the change that leaves a joint configuration.
     /// </summary>
     public bool IsChangingMembers => Core.Tracker.Config.IsJoint || Core.PendingConfIndex > Core.Apply.Applied;
 
@@ -67,7 +69,7 @@ public sealed class RawNode
     /// <summary>Whether entries that this member may have acknowledged are missing (see <see cref="RaftConfig.LostUpTo"/>).</summary>
     public bool IsRepairing => Core.IsRepairing;
 
-    /// <summary>The last index of the missing entries; zero if there are none.</summary>
+    /// <summary>The last index of the entries that this member may have acknowledged and has lost; zero if there are none.</summary>
     public LogIndex RepairsUpTo => Core.RepairsUpTo;
 
     /// <summary>
@@ -94,7 +96,7 @@ public sealed class RawNode
     /// <summary>Advances the time by one tick.</summary>
     public void Tick() => Ticking.Tick(Core);
 
-    /// <summary>Stand for election now.</summary>
+    /// <summary>Starts an election at once, unless this node leads already or cannot campaign.</summary>
     public void Campaign()
     {
         Wake();
@@ -198,8 +200,8 @@ public sealed class RawNode
     }
 
     /// <summary>
-    /// Applies a committed configuration change. The host calls it when it applies the entry, unless all members skip the entry by the same
-    /// rule.
+    /// Applies a committed configuration change. The host calls it when it applies the entry. A host can skip a change instead, but only by
+    /// a deterministic rule, so that all members skip it.
     /// </summary>
     /// <returns>Null, or why the change was rejected. Every member rejects it for the same reason and continues.</returns>
     public string? ApplyConfChange(ConfChangeV2 change)
@@ -232,9 +234,9 @@ public sealed class RawNode
     }
 
     /// <summary>
-    /// Reports that only the first committed entries of the last Ready were applied. Call it instead of stepping
-    /// <see cref="Ready.AfterApply"/>. Later Readys hand out the other entries again. So a host with slow entries can handle ticks and
-    /// messages in between.
+    /// Reports that only the first committed entries of the last Ready were applied. Call it instead of passing <c>StepLocal</c> the
+    /// message <see cref="Ready.AfterApply"/>. Later Readys hand out the other entries again. So a host with slow entries can handle ticks
+    /// and messages in between.
     /// </summary>
     /// <param name="ready">The last Ready.</param>
     /// <param name="count">
@@ -282,8 +284,8 @@ public sealed class RawNode
     public void ForgetLeader() => Steps.Step(Core, new() { Type = MessageType.MsgForgetLeader });
 
     /// <summary>
-    /// Forgets a leader that has been silent for an election timeout, if this node cannot campaign because it is a learner or was removed.
-    /// Otherwise, it would forward proposals to a dead leader forever. Call it after <see cref="Tick"/>.
+    /// Forgets a leader that has been silent for an election timeout, if this node cannot campaign, for example because it is a learner or
+    /// was removed. Without this call, such a node would forward proposals to a dead leader forever. Call it after <see cref="Tick"/>.
     /// </summary>
     public void ForgetSilentLeader()
     {
@@ -295,13 +297,15 @@ public sealed class RawNode
     }
 
     /// <summary>
-    /// Requests an index after which a read is linearizable. The answer is a <see cref="ReadState"/> with the same number. There may be
-    /// none: if there is no leader or the leader changes, ask again with another number.
+    /// Requests the index up to which the state machine must have applied entries for a read to be linearizable. The answer is a
+    /// <see cref="ReadState"/> with the same <c>context</c>, a number that the caller chooses. A request gets no answer if there is no
+    /// leader or the leader changes. Then ask again with another number.
     /// </summary>
     public void ReadIndex(ulong context) => Steps.Step(Core, new() { Type = MessageType.MsgReadIndex, Context = context });
 
     /// <summary>
-    /// Fills the given object with the work to do now. Its previous content is overwritten, so it must no longer be in use.
+    /// Fills the given object with the work to do now. The object's previous content is overwritten, so the host must have finished with
+    /// that content.
     /// </summary>
     public void Ready(Ready ready)
     {

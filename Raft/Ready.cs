@@ -16,8 +16,8 @@ namespace Wetware.Raft;
 /// <para>
 /// Asynchronous use: send <see cref="Messages"/> at once. If <see cref="NeedsAppend"/>, persist HardState, Snapshot and Entries in the
 /// order of the Readys, and once they are durable deliver each of <see cref="AfterAppend"/>: pass those addressed to this node to its
-/// <c>StepLocal</c> method, send the others. If <see cref="NeedsApply"/>, apply CommittedEntries in the order of the Readys and then step
-/// <see cref="AfterApply"/>. Appending and applying need no order between them.
+/// <c>StepLocal</c> method, send the others. If <see cref="NeedsApply"/>, apply CommittedEntries in the order of the Readys and then pass
+/// <see cref="AfterApply"/> to <c>StepLocal</c>. Appending and applying need no order between them.
 /// </para>
 /// </summary>
 public sealed class Ready
@@ -35,10 +35,10 @@ public sealed class Ready
     /// <summary>Whether the content must be synced. A new commit index alone need not be.</summary>
     public bool MustSync { get; internal set; }
 
-    /// <summary>Entries to append. They replace the stored ones from the first index on.</summary>
+    /// <summary>Entries to append. They replace the stored ones from the index of the first of these entries on.</summary>
     public ReadOnlyMemory<Entry> Entries { get; internal set; }
 
-    /// <summary>A snapshot to install first. It replaces the log and the state.</summary>
+    /// <summary>A snapshot to install first. It replaces the whole log and the state machine's state.</summary>
     public Snapshot? Snapshot { get; internal set; }
 
     /// <summary>Entries to apply to the state machine, in order.</summary>
@@ -50,7 +50,10 @@ public sealed class Ready
     /// <summary>In asynchronous use: messages to deliver once this Ready and the earlier ones are durable.</summary>
     public ReadOnlySpan<Message> AfterAppend => _isSynchronous ? default : _outbox.AfterAppend;
 
-    /// <summary>In asynchronous use: the message to step once <see cref="CommittedEntries"/> have been applied.</summary>
+    /// <summary>
+    /// In asynchronous use: the message to pass to the node's <c>StepLocal</c> method once <see cref="CommittedEntries"/> have been
+    /// applied.
+    /// </summary>
     public Message AfterApply { get; internal set; }
 
     /// <summary>Answers to read index requests of this node.</summary>
@@ -164,8 +167,8 @@ public sealed class Ready
     }
 
     /// <summary>
-    /// Adds the message with which the host reports to the core that this Ready is durable. It names the last entry that is not durable
-    /// yet, and the current term. The core ignores such a report from an older term, so each term needs its own.
+    /// Adds the message with which the caller will report to the consensus core that this Ready is durable. It names the last entry that is
+    /// not durable yet, and the current term. The core ignores such a report from an older term, so each term needs its own.
     /// </summary>
     /// <remarks>
     /// Why a report from an older term is ignored:

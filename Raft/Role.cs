@@ -1,6 +1,6 @@
 namespace Wetware.Raft;
 
-/// <summary>The role of a member. Only the named transitions of the core change it.</summary>
+/// <summary>The role of a member in its Raft group.</summary>
 public enum Role : byte
 {
     /// <summary>Follows a leader, or waits for one.</summary>

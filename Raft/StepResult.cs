@@ -9,13 +9,17 @@ public enum StepResult : byte
     /// <summary>The proposal was dropped. It will never be in the log.</summary>
     ProposalDropped = 1,
 
-    /// <summary>The message was ignored, because only this member may send a message of this type to itself.</summary>
+    /// <summary>
+    /// The message was ignored, because it came from another member, but its type or sender is reserved for messages within one node.
+    /// </summary>
     LocalMessage = 2,
 
-    /// <summary>The message was ignored, because the sender of the answer is not a member.</summary>
+    /// <summary>The message was ignored, because it is a response from a node that is not a member of the group.</summary>
     PeerNotFound = 3,
 
-    /// <summary>The message was ignored, because it contradicts itself, or this log in a way that a correct peer cannot cause.</summary>
+    /// <summary>
+    /// The message was ignored, because it is invalid in itself, or contradicts this node's log in a way that no correct peer can cause.
+    /// </summary>
     Malformed = 4,
 
     /// <summary>

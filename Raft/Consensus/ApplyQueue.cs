@@ -11,8 +11,8 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
     private ulong _bytes;
     private bool _isPaused;
 
-    // The maximum number of entries in the next batch. It is lowered when the host applies only a part of a batch, so that the rest is not
-    // read again and again. It doubles with each batch.
+    // The maximum number of entries in the next batch. It is lowered when the host applies only a part of a batch, so that the unapplied
+    // rest is not read from the log again and again. The maximum doubles with each batch.
     private ulong _countMax = int.MaxValue;
 
     /// <summary>
@@ -90,7 +90,7 @@ internal sealed class ApplyQueue(LogIndex applied, ulong bytesMax)
 
     private static LogIndex Limit(RaftLog log, bool allowUnstable)
     {
-        // Unless the host persists before it applies, only durable entries may be applied.
+        // Only durable entries may be applied. The exception is allowUnstable: that host stores the entries before it applies them.
         var durable = log.Unstable.Offset.Previous;
         return allowUnstable || log.Committed < durable ? log.Committed : durable;
     }

@@ -3,7 +3,7 @@ using Wetware.Raft.Tracking;
 
 namespace Wetware.Raft.Consensus;
 
-/// <summary>Changes the configuration of a node.</summary>
+/// <summary>Changes this node's view of the Raft configuration: the members of the group and their roles.</summary>
 internal static class Configuration
 {
     /// <summary>Applies a committed change. Returns null, or the reason for which every node rejects it.</summary>
@@ -74,8 +74,8 @@ internal static class Configuration
     }
 
     /// <summary>
-    /// Adapts a leader to a new configuration: if it is no longer a voter, it steps down when the options say so. Otherwise it recomputes
-    /// the commit index for the new quorum.
+    /// Adapts a leader to a new configuration: a leader that is no longer a voter steps down if <c>StepDownOnRemoval</c> is set. A leader
+    /// that is still a voter recomputes the commit index for the new quorum.
     /// </summary>
     private static void React(RaftCore core)
     {
@@ -94,7 +94,8 @@ internal static class Configuration
             return;
         }
 
-        // The new quorum may be smaller and already reached. New members receive entries at once in any case.
+        // A smaller quorum may already have some uncommitted entries, which are then committed. Both branches send entries to new members
+        // at once.
         if (LeaderSteps.MaybeCommit(core))
         {
             Reading.Resume(core);

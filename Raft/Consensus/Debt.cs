@@ -27,8 +27,8 @@ internal sealed class Debt
     public bool IsOwed => UpTo > LogIndex.Zero;
 
     /// <summary>
-    /// Whether a candidate's log, given by its last entry, contains all lost entries that can be committed. It does if that entry is from
-    /// the term of the report and at or after <see cref="UpTo"/>, or from a later term.
+    /// Whether a candidate's log, given by its last entry, contains all lost entries that may have been committed. It does if that entry is
+    /// from the term in which the loss was reported and at or after <see cref="UpTo"/>, or from a later term.
     /// </summary>
     /// <remarks>
     /// Refusing every candidate would be safe too, but could block the group for ever. With only voters 1 and 2, node 2 owes index 10 and

@@ -103,7 +103,9 @@ internal static class Elections
         }
     }
 
-    /// <summary>Adds this node's commit index and its term to a refused vote, if this node is no longer a voter.</summary>
+    /// <summary>
+    /// Adds this node's commit index, and the term of the entry there, to a refused vote, if this node is no longer a voter.
+    /// </summary>
     /// <remarks>
     /// The voters are 1 and 2. Leader 1 proposes its own removal at index 10, and appends entry 11, which node 2 never gets. Node 2
     /// acknowledges 10. Node 1 commits it and steps down before node 2 hears of the commit. Node 2 believes that it still needs the vote of
@@ -122,7 +124,8 @@ internal static class Elections
     }
 
     /// <summary>
-    /// Commits up to the entry that a refused vote names as committed. If this log has that entry, it has the same entries before it.
+    /// Commits up to the entry that a refused vote names as committed, if this log has that entry. The two logs then also agree on all
+    /// earlier entries.
     /// </summary>
     public static void LearnCommit(RaftCore core, in Message refusal)
     {
@@ -164,7 +167,7 @@ internal static class Elections
             ref var answer = ref core.Send(MessageType.MsgPreVoteResp, message.From);
             answer.Context = Message.RollCall;
             (answer.LogTerm, answer.Index) = core.AcknowledgedEnd;
-            // A rejection tells the member that a leader is active, so it should wait for that leader's append.
+            // A rejection tells the restarted member that a leader is active, and that the member should wait for that leader's append.
             answer.Reject = core.Leader != NodeId.None && core.ElectionElapsed < core.Config.ElectionTicks;
         }
         else if (message.Reject)

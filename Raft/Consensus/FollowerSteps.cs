@@ -51,9 +51,9 @@ internal static class FollowerSteps
             return StepResult.Forked;
         }
 
-        // The debt is the last index that this node acknowledged and then lost. A report of a lower index must not replace it. Say node 2
-        // has lost the entries up to 10 of term 2. The leader of term 3 has resent 8, and now reports 8 as acknowledged. If 8 replaced the
-        // debt, this append would clear the debt, and 9 and 10 would still be missing.
+        // The debt is the last index that this node acknowledged and then lost. A leader's report of a lower acknowledged index must not
+        // replace the debt. Say node 2 has lost the entries up to 10 of term 2. The leader of term 3 has resent 8, and now reports 8 as
+        // acknowledged. If 8 replaced the debt, this append would clear the debt, and 9 and 10 would still be missing.
         var isWithinDebt = message.AcknowledgedUpTo < core.Debt.UpTo && message.AcknowledgedUpTo <= log.LastIndex;
         if (message.AcknowledgedUpTo > log.Committed && !isWithinDebt)
         {
@@ -104,8 +104,8 @@ internal static class FollowerSteps
 
     private static void HandleHeartbeat(RaftCore core, in Message message)
     {
-        // A restarted member restricts its vote (the roll call) until an append confirms its log, and an idle leader sends no appends. So
-        // the member asks for one, although its log looks complete.
+        // A restarted member's disk may be an older copy, so the member restricts its vote (the roll call) until an append confirms its
+        // log. An idle leader sends no appends. So the member asks for one, although its log looks complete.
         var awaitsAppend = core.RollCall.IsOpen && message.Commit == core.Log.LastIndex;
         if (!awaitsAppend && (message.Commit <= core.Log.Committed || message.Commit <= core.Agreed))
         {

@@ -166,7 +166,8 @@ internal static class LeaderSteps
                 member.BecomeReplicate();
                 break;
             case ProgressState.Snapshot when member.Match.Next >= core.Log.FirstIndex:
-                // The follower has reached the start of this log, by the snapshot or otherwise, so appends can continue from here.
+                // The follower has every entry that this leader has compacted, from the snapshot or otherwise. So appends can continue from
+                // the leader's log.
                 member.BecomeProbe();
                 member.BecomeReplicate();
                 break;
@@ -244,7 +245,7 @@ internal static class LeaderSteps
             return;
         }
 
-        // The new leader has one election timeout to catch up and win (Ongaro 2014, section 3.10).
+        // The target of the transfer has one election timeout to catch up and win (Ongaro 2014, section 3.10).
         core.ElectionElapsed = 0;
         core.Transferee = member.Id;
         if (member.Match == core.Log.LastIndex)

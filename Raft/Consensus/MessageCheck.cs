@@ -26,7 +26,7 @@ internal static class MessageCheck
 
     private static bool IsWellFormed(in Message message, NodeId self)
     {
-        // Forwarded messages have no term, and may come from this node itself.
+        // Forwarded proposals and read requests have no term. They keep their original sender, which may be this node itself.
         var isForwarded = message.Type is MessageType.MsgProp or MessageType.MsgReadIndex;
         var isTransfer = message.Type == MessageType.MsgTransferLeader;
         if (message.From == NodeId.None || (message.From == self && !isForwarded && !isTransfer))

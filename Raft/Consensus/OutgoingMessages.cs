@@ -38,7 +38,9 @@ internal sealed class OutgoingMessages
             && found.Entries.Length > 0;
     }
 
-    /// <summary>Returns the entries from <paramref name="first"/> to the end of the log, if exactly those were read last.</summary>
+    /// <summary>
+    /// Returns the entries from <paramref name="first"/> to the end of the log, if the last read for a follower returned exactly those.
+    /// </summary>
     public bool TryShareAll(LogIndex first, RaftLog log, int count, out ReadOnlyMemory<Entry> found)
     {
         found = _shared.Entries;

@@ -18,7 +18,8 @@ internal static class Proposals
             return StepResult.Malformed;
         }
 
-        // A removed leader continues until another one is elected, but accepts no proposals.
+        // A leader accepts no proposals while it transfers its leadership, or after its removal from the group. Without StepDownOnRemoval,
+        // a removed leader stays in office until another one is elected.
         if (core.Tracker.Find(core.Id) is null || core.Transferee != NodeId.None)
         {
             return StepResult.ProposalDropped;
@@ -42,7 +43,7 @@ internal static class Proposals
             bytes += (ulong)entry.Data.Length;
         }
 
-        // A single proposal of any size is accepted if nothing else is in progress. Empty entries are always accepted.
+        // A single proposal of any size is accepted if no other payload bytes are uncommitted. Empty entries are always accepted.
         var bytesMax = core.Config.UncommittedBytesMax;
         if (bytesMax > 0 && bytes > 0 && core.UncommittedBytes > 0 && core.UncommittedBytes + bytes > bytesMax)
         {

@@ -36,8 +36,8 @@ internal static class Quiescence
     }
 
     /// <summary>
-    /// On a follower: handles a heartbeat of the leader. The follower goes to sleep if the heartbeat asks for it, its log is complete, and
-    /// it has not seen a later heartbeat round.
+    /// On a follower: handles a heartbeat of the leader. The follower goes to sleep if the heartbeat asks for that, the follower's log ends
+    /// at the leader's commit index and is committed, and the follower has seen no heartbeat with a higher sequence number (round).
     /// </summary>
     /// <returns>Whether the leader needs an answer.</returns>
     public static bool Hear(RaftCore core, in Message heartbeat)
@@ -81,8 +81,8 @@ internal static class Quiescence
         }
         else if (core.Config.ReadMode != ReadMode.LeaseBased)
         {
-            // Replacing a dead leader would take two election timeouts: this follower's campaign wakes the next follower, which then waits
-            // for its own timeout. So each woken follower starts with half of its timeout elapsed.
+            // If timers only resumed, replacing a dead leader would take two election timeouts: this follower's campaign wakes the next
+            // follower, which then waits for its own timeout. So each woken follower starts with half of its timeout elapsed.
             core.ElectionElapsed = Math.Max(core.ElectionElapsed, core.RandomizedElectionTicks / 2);
         }
     }

@@ -4,8 +4,8 @@ using Wetware.Raft.Tracking;
 namespace Wetware.Raft.Consensus;
 
 /// <summary>
-/// The state of one member of one group, and its named transitions. The message handlers in the other classes of this folder share this
-/// state. Only the Become methods change the role.
+/// The state of one member of one Raft group, and the methods that change its role, term and vote. The message handlers in the other
+/// classes of this folder share this state. Only the Become methods change the role.
 /// </summary>
 internal sealed class RaftCore
 {
@@ -30,7 +30,8 @@ internal sealed class RaftCore
         if (!state.IsEmpty)
         {
             Debt.Claim(state.LostUpTo, state.LostIn);
-            // If the stored commit index lies among lost entries, it is lowered to the end of the log. A leader will raise it again.
+            // If this node has lost entries and the stored commit index is beyond the end of its log, the index is lowered to that end. A
+            // leader will raise it again.
             Log.StartAt(IsRepairing && state.Commit > Log.LastIndex ? Log.LastIndex : state.Commit);
             (Term, Vote) = (state.Term, state.Vote);
         }
@@ -81,7 +82,8 @@ internal sealed class RaftCore
     public LogIndex PendingConfIndex { get; set; }
 
     /// <summary>
-    /// Payload bytes of this leader's uncommitted entries. After an election, the value may be too low, but never too high.
+    /// Payload bytes of this leader's uncommitted entries. Bytes are subtracted when entries are applied. After an election, the value may
+    /// be too low, because entries of earlier terms are never added.
     /// </summary>
     public ulong UncommittedBytes { get; set; }
 
@@ -97,7 +99,7 @@ internal sealed class RaftCore
     /// <summary>Ticks since this node was started.</summary>
     public ulong Ticks { get; private set; }
 
-    /// <summary>Whether a member needs a newer snapshot than the storage has.</summary>
+    /// <summary>On a leader: whether a follower needs a snapshot, but is missing from the configuration of the stored one.</summary>
     public bool NeedsNewerSnapshot { get; set; }
 
     /// <summary>
@@ -114,7 +116,7 @@ internal sealed class RaftCore
     /// </summary>
     public LogIndex Agreed { get; private set; }
 
-    /// <summary>The latest heartbeat round of this term's leader that this follower has seen.</summary>
+    /// <summary>The highest heartbeat sequence number (round) that this follower has seen from this term's leader.</summary>
     public ulong HeardRound { get; set; }
 
     /// <summary>
@@ -147,7 +149,8 @@ internal sealed class RaftCore
 
     /// <summary>
     /// Whether a candidate with the given last entry may lack entries that this node has acknowledged and lost. Such a candidate gets no
-    /// vote. There are three sources of doubt: damage found at the start, a loss reported by a leader, and the roll call after a restart.
+    /// vote. There are three sources of doubt: damage that the storage found when this node started, a loss reported by a leader, and the
+    /// roll call after a restart.
     /// </summary>
     public bool WouldForget(LogIndex last, Term lastTerm) =>
         (Config.LostUpTo > Log.LastIndex && !CoversDamage(last, lastTerm))
@@ -192,8 +195,8 @@ internal sealed class RaftCore
     public SoftState SoftState => new(Leader, Role);
 
     /// <summary>
-    /// Whether this node can lead: it is a voter but no witness, it has no missing entries or pending snapshot, its storage works, and no
-    /// check after a restart forbids it.
+    /// Whether this node can lead: it is a voter but no witness, it has no missing entries or pending snapshot, its storage works, and
+    /// neither the roll call nor <c>MayLeadAlone</c> forbids it.
     /// </summary>
     public bool IsPromotable =>
         Tracker.Find(Id) is { IsLearner: false, IsWitness: false }
@@ -210,13 +213,16 @@ internal sealed class RaftCore
 
     /// <summary>
     /// Whether a leader may still hold a read lease that this node confirmed before its restart. Leases are only safe if a restarted voter
-    /// does not vote for one election timeout.
+    /// waits one election timeout before it votes.
     /// </summary>
     public bool MayHaveForgottenLease => Config.ReadMode == ReadMode.LeaseBased && Ticks < (ulong)Config.ElectionTicks && Term > Term.Zero;
 
     private int TicksIntoHeartbeat => Config.AlignHeartbeats ? (int)(Ticks % (ulong)Config.HeartbeatTicks) : 0;
 
-    /// <summary>Counts a tick. If the storage is busy, the tick also counts towards its timeout.</summary>
+    /// <summary>
+    /// Counts a tick. If the storage has entries to write and has made none durable since the last tick, the tick also counts towards
+    /// <c>IsStorageStalled</c>.
+    /// </summary>
     public void CountTick()
     {
         Ticks++;
@@ -329,7 +335,7 @@ internal sealed class RaftCore
 
     /// <summary>
     /// Queues an outgoing message, which the caller must fill in at once. Votes and acknowledgements are held back until the state so far
-    /// is durable. Only these two kinds can be addressed to this node itself.
+    /// is durable. Only votes and acknowledgements can be addressed to this node itself.
     /// </summary>
     public ref Message Send(MessageType type, NodeId to)
     {

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Raft.Consensus;
 
 /// <summary>
-/// The whole log as the Raft algorithm sees it: the stored entries, and the "unstable" end that is not durable yet. Where both have an
-/// index, the unstable entry counts.
+/// The whole log as the Raft algorithm sees it: the stored entries, and the "unstable" end that is not durable yet. If both have an entry
+/// at the same index, the unstable one counts.
 /// </summary>
 internal sealed class RaftLog
 {
@@ -197,7 +197,8 @@ internal sealed class RaftLog
     /// 1. Node 1 appends index 5 in term 2, and node 3 appends another index 5 in term 3. Neither sends it.
     /// 2. Node 1 wins term 4, copies its index 5 to node 2, and crashes. Two of three nodes have that entry.
     /// 3. Node 3 wins term 5 with node 2, because its last term is higher, and overwrites index 5.
-    /// Once node 2 also has an entry of term 4, it refuses node 3. So that entry commits itself and all before it.
+    /// Once node 2 also has an entry of term 4, it refuses node 3. So once a majority has an entry of term 4, that entry and all before it
+    /// are committed.
     /// </remarks>
     public bool MaybeCommit(LogIndex index, Term term)
     {

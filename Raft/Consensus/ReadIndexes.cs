@@ -31,7 +31,7 @@ internal sealed class ReadIndexes
     /// </summary>
     public bool IsRoundUnsent => _isRoundUnsent;
 
-    /// <summary>Whether more reads may wait.</summary>
+    /// <summary>Whether the number of waiting and postponed reads is below its limit, so that another read can be added.</summary>
     public bool HasRoom => _waiting.Count + _postponed.Count < Limits.PendingReadsMax;
 
     /// <summary>Starts a round at the given tick.</summary>

@@ -22,8 +22,8 @@ internal static class Reading
             return;
         }
 
-        // A leader that is the only voter needs no confirmation. The id is compared because a removed leader may still lead while the only
-        // voter is another node.
+        // A leader that is the only voter needs no confirmation. The code checks that the only voter is this node, because a removed leader
+        // may still lead while the only voter is another node.
         if ((core.Tracker.IsSingleton && core.Tracker.Config.Voters[0] == core.Id) || HasLease(core) || IsConfirmedBy(core, from, askedIn))
         {
             Answer(core, from, context, core.Log.Committed);
@@ -87,8 +87,8 @@ internal static class Reading
 
     /// <summary>
     /// Whether this leader has a lease: no other leader can have been elected yet. After answering a heartbeat, a voter refuses other
-    /// candidates for an election timeout. Counting in whole ticks can be off by one at either end, so two ticks are subtracted besides the
-    /// drift.
+    /// candidates for an election timeout. Counting in whole ticks can be off by one at either end, so the lease is the election timeout
+    /// minus two ticks and minus the allowed clock drift.
     /// </summary>
     public static bool HasLease(RaftCore core)
     {

@@ -42,7 +42,8 @@ internal static class Replication
                 continue;
             }
 
-            // The commit index is capped at the follower's match index, because its log may have other entries after that.
+            // The commit index is capped at the follower's match index, because after that index, the follower's entries may differ from
+            // the leader's.
             var commit = member.Match < core.Log.Committed ? member.Match : core.Log.Committed;
             ref var message = ref core.Send(MessageType.MsgHeartbeat, member.Id);
             message.Commit = commit;
@@ -82,8 +83,8 @@ internal static class Replication
         }
 
         var batch = default(SharedEntries);
-        // When the window of unanswered appends is full, only empty appends are sent. If the full ones were lost, the follower rejects the
-        // empty one, and the leader sends them again.
+        // When the window of unanswered appends is full, only empty appends are sent. If the earlier appends with entries were lost, the
+        // follower rejects the empty one, and the leader sends those entries again.
         var mayCarryEntries = member.State != ProgressState.Replicate || !member.Inflights.IsFull;
         // A witness only gets entries that are on the leader's disk. Suppose leader 1 sends index 10 to witness 3, and loses that entry in
         // a power failure while voter 2 is down. The witness would refuse the shorter log of node 1 for ever, and cannot lead itself.
@@ -103,8 +104,8 @@ internal static class Replication
         message.LogTerm = previousTerm;
         message.Entries = batch.Entries;
         message.Commit = log.Committed;
-        // Each append repeats the last index that the follower has lost, because the follower may have restarted before it stored an
-        // earlier report.
+        // If the follower has lost entries that it had acknowledged, each append tells it their last index. The follower may have restarted
+        // before it stored that index from an earlier append.
         message.AcknowledgedUpTo = member.RepairsUpTo;
         if (core.Config.QuietCommits && !needsAnswer && batch.Entries.IsEmpty && mayCarryEntries && member.State == ProgressState.Replicate)
         {

@@ -74,7 +74,8 @@ internal static class Steps
         var isRequest = message.Type is MessageType.MsgVote or MessageType.MsgPreVote;
         if (isRequest && message.Context != Message.CampaignTransfer && (core.IsInLease || core.MayHaveForgottenLease))
         {
-            // A member that cannot reach the leader must not depose it while others can.
+            // This node has heard from a leader recently, or may have before its restart. A candidate that cannot reach that leader must
+            // not depose it while other members still reach it.
             return false;
         }
 
@@ -95,8 +96,8 @@ internal static class Steps
         {
             case MessageType.MsgHeartbeat or MessageType.MsgApp when core.Config.CheckQuorum || core.Config.PreVote || !core.IsPromotable:
                 // The answer makes a leader of an older term step down. Node 3 returns from a partition in term 7, while node 1 leads term
-                // 5. Node 3 ignores node 1, and the others ignore its candidacy because they have a leader. Without the answer, it would
-                // never rejoin.
+                // 5. Node 3 ignores node 1, and the others ignore its candidacy because they have a leader. Without the answer, node 3
+                //    would never rejoin.
                 core.Send(MessageType.MsgAppResp, message.From);
                 break;
             case MessageType.MsgPreVote:
@@ -107,8 +108,8 @@ internal static class Steps
                 Elections.ShareCommit(core, ref refusal);
                 break;
             case MessageType.MsgStorageAppendResp when message.Snapshot is not null:
-                // A storage report from an older term says nothing about the entries, which may have been replaced since. Its snapshot
-                // still counts, because a snapshot is committed state in any term.
+                // A storage report from an older term says nothing about the entries, which may have been replaced since. The report that a
+                // snapshot was installed still counts, because a snapshot is committed state in any term.
                 AppliedSnapshot(core, message.Snapshot);
                 break;
         }

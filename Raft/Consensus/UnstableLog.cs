@@ -4,7 +4,7 @@ namespace Wetware.Raft.Consensus;
 
 /// <summary>
 /// The end of the log that is not known to be durable: entries, and possibly a snapshot. Some of them may already have been handed out to
-/// be persisted. No other object refers to its array, so it is overwritten in place.
+/// be persisted. No other object refers to the array of entries, so the array can be overwritten in place.
 /// </summary>
 internal sealed class UnstableLog(LogIndex next)
 {
@@ -141,7 +141,8 @@ internal sealed class UnstableLog(LogIndex next)
             return;
         }
 
-        // Moving the entries to the start pays off when at least half of the array is free before them.
+        // Move the entries to the start of the same array if they and the new ones fill at most half of it. Otherwise allocate a larger
+        // one.
         var target =
             Count + more <= _items.Length / 2
                 ? _items

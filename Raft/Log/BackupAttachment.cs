@@ -5,7 +5,8 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Encodes extra data, such as blobs, in the file format of a snapshot, so that the data can be the first section of a backup
-/// (<see cref="SnapshotFile.Attachment"/>). The data need not be in a file. Immutable.
+/// (<see cref="SnapshotFile.Attachment"/>). "The file" below is that encoded form: a header, then the data in checksummed chunks. It is
+/// computed range by range, and need not exist on a disk. Immutable.
 /// </summary>
 /// <param name="data">The size of the data, and their CRC-32C.</param>
 public sealed class BackupAttachment(SnapshotReference data)
@@ -32,7 +33,7 @@ public sealed class BackupAttachment(SnapshotReference data)
         return (start, (int)(Math.Min(data.Bytes, (ChunkAt(offset + count - 1) + 1) * ChunkBytes) - start));
     }
 
-    /// <summary>Writes a range of the file.</summary>
+    /// <summary>Encodes a range of the file into a buffer.</summary>
     /// <param name="offset">The start of the range.</param>
     /// <param name="source">The range of the data that <see cref="DataFor"/> returned.</param>
     /// <param name="destination">Receives the range, whose length is that of this buffer.</param>

@@ -3,8 +3,8 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Saves each group's hard state and first index in the state file, before the segments that recorded them are deleted. The log's thread
-/// prepares a checkpoint, and any one thread can write it.
+/// Saves each group's hard state and first index in the state file, before the segments that recorded them are deleted. The thread that
+/// owns the log prepares a checkpoint. Any thread can write it, but only one at a time.
 /// </summary>
 /// <remarks>
 /// Each group has two slots in the file, and each slot also names the oldest segment that must exist. Recovery ignores the segments below
@@ -25,9 +25,9 @@ internal sealed class Checkpoint(StateFile state)
 
     /// <summary>Collects the state of all groups that have changed.</summary>
     /// <param name="groups">All groups.</param>
-    /// <param name="batch">The number of the last batch that is on disk.</param>
+    /// <param name="batch">The number of the last batch (one write to the log) that is on disk.</param>
     /// <param name="oldest">The number of the oldest segment that exists now.</param>
-    /// <param name="kept">The oldest segment that is kept.</param>
+    /// <param name="kept">The number of the oldest segment that will remain after the deletion.</param>
     public void Prepare(IReadOnlyCollection<GroupLog> groups, ulong batch, ulong oldest, ulong kept)
     {
         Prepare(round: 0, groups, batch, twin: 0, oldest);

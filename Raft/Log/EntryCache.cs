@@ -55,7 +55,8 @@ internal sealed class EntryCache(int bytesMax)
     }
 
     /// <summary>
-    /// Removes durable entries while the cache has more than twice its byte limit. Otherwise only the next append would evict them.
+    /// Removes durable entries while the cache has more than twice its byte limit. Without this, a large batch would stay in memory until
+    /// the next append.
     /// </summary>
     public void Shrink(LogIndex durable)
     {

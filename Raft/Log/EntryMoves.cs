@@ -51,7 +51,7 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
     /// <summary>Called when the open batch is closed for a flush. The copies made so far belong to that flush.</summary>
     public void BeginFlush() => (_open, _flushing) = (_flushing, _open);
 
-    /// <summary>Records that the batch is on disk.</summary>
+    /// <summary>Called when the flush has ended. The copies in that flush are on disk, so reads use them from here on.</summary>
     /// <param name="batch">The number of the last batch on disk.</param>
     public void EndFlush(ulong batch)
     {

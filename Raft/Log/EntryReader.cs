@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>Reads the entries of one group: recent ones from memory, others from their segments.</summary>
+/// <summary>Reads the entries of one group: recent ones from memory, others from the log's segment files.</summary>
 internal sealed class EntryReader(WriteAheadLog log, GroupId group, EntryTable entries)
 {
     /// <summary>Returns the term of an entry, or of the index before the first one.</summary>

@@ -4,9 +4,9 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Restores the unreadable entries of a log from copies on any members, without a leader. It accepts only a copy that is provably the lost
-/// entry, so the member acknowledges nothing new. Restored entries can be read after the log is opened again. The repair ends when a leader
-/// overwrites entries or a snapshot replaces them. Must be used on the log's thread.
+/// Restores the unreadable entries of this member's log from copies on any member of the group. It needs no leader. It accepts only a copy
+/// that is provably the lost entry, so the member acknowledges nothing new. Restored entries can be read after the log is opened again. The
+/// repair ends when a leader overwrites entries or a snapshot replaces them. Must be used on the log's thread.
 /// </summary>
 /// <remarks>
 /// A group whose members all have some damage may be unable to elect a leader. Node 1 cannot read index 8, node 2 cannot read 9, and node 3
@@ -65,8 +65,10 @@ public sealed class EntryRepair
     }
 
     /// <summary>Stores a copy of the <see cref="Next"/> entry, if its checksum or its term proves that it is the lost entry.</summary>
-    /// <param name="copy">The result of <see cref="GroupLog.ReadStored"/> on any member that stores payloads, including this one.</param>
-    /// <returns>Whether it was written.</returns>
+    /// <param name="copy">
+    /// The result of <see cref="GroupLog.ReadStored"/> on any member, including this one, but not on a witness, which stores no payloads.
+    /// </param>
+    /// <returns>Whether the copy was accepted and written.</returns>
     /// <exception cref="LogFailedException">The log has stopped.</exception>
     public bool TryRestore(in Entry copy)
     {

@@ -20,14 +20,16 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
     private readonly PositionIndex _positions = new(log.PositionPages);
     private readonly EntryCache _cache = new(cacheBytes);
 
-    // Copies of lost entries that were written again and are not on the disk yet, by their new position. The cache does not hold them.
+    // Restored entries (unreadable ones that a leader has sent again) that are not on the disk yet, keyed by their new position. The cache
+    // does not hold them.
     private Dictionary<EntryPosition, Entry>? _restored;
     private Dictionary<EntryPosition, Entry>? _restoredFlushing;
 
     // The index of the first unreadable entry, or AllReadable.
     private ulong _firstUnknown = AllReadable;
 
-    // The last index that the flush in progress makes durable. A truncation lowers it, because the new entries are not in that flush.
+    // The last index that the flush in progress makes durable. A truncation lowers it, because the entries that replace the truncated ones
+    // are not in that flush.
     private LogIndex _flushing;
 
     /// <summary>The index before the first entry.</summary>
@@ -127,7 +129,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
         this[index] = to;
     }
 
-    /// <summary>Records that an entry can be read again.</summary>
+    /// <summary>Called after an entry has become readable again. Advances the first unreadable index if it was that entry's.</summary>
     public void BecomeKnown(LogIndex index)
     {
         if (index.Value == _firstUnknown)
@@ -281,7 +283,7 @@ internal sealed class EntryTable(WriteAheadLog log, int cacheBytes)
         }
     }
 
-    /// <summary>Marks the entries after <paramref name="index"/> as lost.</summary>
+    /// <summary>Marks the entries after <paramref name="index"/> as lost: neither their terms nor their payloads can be trusted.</summary>
     public void LoseAfter(ulong index)
     {
         while (++index <= StoredLast.Value)

@@ -10,10 +10,10 @@ internal static class FileNames
     public const string Identity = "identity";
     public const string State = "state";
 
-    /// <summary>The suffix of incomplete files. They are deleted at the start.</summary>
+    /// <summary>The suffix of incomplete files. They are deleted when the log is opened.</summary>
     public const string Temporary = ".tmp";
 
-    /// <summary>An empty file that asks the next start to verify the snapshots.</summary>
+    /// <summary>An empty marker file. If it exists when the log is opened, the snapshots may be damaged and should be verified.</summary>
     public const string Suspect = "suspect";
 
     private const string PartSuffix = ".part";

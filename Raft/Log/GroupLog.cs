@@ -16,12 +16,13 @@ public sealed class GroupLog : IRaftStorage
     private readonly EntryMoves _moves;
     private StateSlot _settled;
 
-    // Whether the entries after a lost one were marked as lost too. The records that replace them then carry the Refills flag, so that
-    // recovery marks them in the same way.
+    // Whether DoubtBehindLost has marked the entries after a lost one (one whose term is unknown) as lost too. The records that replace
+    // them then carry the Refills flag, so that recovery marks them in the same way.
     private bool _isRefilling;
     private EntryRepair? _repair;
 
-    // During a replay, the latest commit index in the records so far. Unlike HardState.Commit, it never comes from the state file.
+    // While recovery replays the log: the latest commit index in the records so far. Unlike HardState.Commit, it never comes from the state
+    // file.
     private LogIndex _replayedCommit;
 
     internal GroupLog(WriteAheadLog log, GroupId id, int cacheBytes)
@@ -45,7 +46,7 @@ public sealed class GroupLog : IRaftStorage
     /// <inheritdoc/>
     public LogIndex FirstIndex => _entries.Offset.Next;
 
-    /// <summary>The last readable index before the first lost entry.</summary>
+    /// <summary>The last index before the first unreadable entry; the last stored index if all entries are readable.</summary>
     public LogIndex LastIndex => _entries.LastReadable;
 
     /// <summary>The last stored index, readable or not.</summary>
@@ -54,13 +55,16 @@ public sealed class GroupLog : IRaftStorage
     /// <summary>The last index that is known to be on disk.</summary>
     public LogIndex DurableIndex => _entries.Durable;
 
-    /// <summary>The first entry whose payload the log may still keep by reference. Earlier entries are read from the disk.</summary>
+    /// <summary>
+    /// The first entry in the memory cache, which keeps references to the appended payloads. Earlier entries are read from the disk, and
+    /// the log no longer refers to their buffers.
+    /// </summary>
     public LogIndex FirstCached => _entries.FirstCached;
 
     /// <summary>The snapshot that replaces the start of the log; null if there is none.</summary>
     public Snapshot? LatestSnapshot { get; internal set; }
 
-    /// <summary>Whether entries were compacted that no snapshot contains.</summary>
+    /// <summary>Whether the log has dropped entries that no snapshot covers, for example because the snapshot's file was lost.</summary>
     public bool LacksSnapshot => (LatestSnapshot?.Metadata.Index ?? LogIndex.Zero) < FirstIndex.Previous;
 
     /// <summary>
@@ -75,11 +79,15 @@ public sealed class GroupLog : IRaftStorage
     /// </summary>
     public bool IsTailUncertain { get; internal set; }
 
-    /// <summary>Whether acknowledged entries cannot be read. The node must not vote or campaign, or acknowledge later entries.</summary>
+    /// <summary>
+    /// Whether acknowledged entries cannot be read. The node must not campaign, acknowledge later entries, or vote for a candidate that may
+    /// lack them.
+    /// </summary>
     public bool HasUnknown => _entries.HasUnknown;
 
-    // The group's pair of slots in the state file (-1 before its first checkpoint), the number of writes to that pair, the last batch that
-    // the slots include, and whether the group has changed since.
+    // The state file keeps each group's hard state and first index in a pair of slots. These are the number of the group's pair (-1 before
+    // the group is first saved there), the number of writes to that pair, the last batch that the slots include, and whether the group has
+    // changed since.
     internal int SlotPair { get; set; } = -1;
 
     internal bool HasSlots => SlotPair >= 0;
@@ -160,7 +168,7 @@ public sealed class GroupLog : IRaftStorage
 
     /// <summary>
     /// Appends entries to the open batch. They replace the group's entries from the first different term on. Entries that the group already
-    /// has, including compacted ones, are skipped. Lost ones are restored. Payloads are kept by reference.
+    /// has, including compacted ones, are skipped. Unreadable ones are restored from the given entries. Payloads are kept by reference.
     /// </summary>
     /// <exception cref="DiskFullException">There is no room for another segment. The entries that fit were appended.</exception>
     /// <exception cref="LogFailedException">The log has stopped.</exception>
@@ -240,7 +248,9 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>Corrects the damaged entries in which a single bit has flipped. They can be read after the log is opened again.</summary>
-    /// <param name="bytesMax">The largest payload to correct. The larger it is, the more often other damage looks like one bit.</param>
+    /// <param name="bytesMax">
+    /// The largest payload to correct, in bytes. The larger a payload is, the more often other damage looks like one flipped bit.
+    /// </param>
     /// <returns>The number of corrected entries.</returns>
     public int CorrectBits(int bytesMax) =>
         _entries
@@ -261,7 +271,7 @@ public sealed class GroupLog : IRaftStorage
             ? entry
             : null;
 
-    /// <summary>Reads the intact configuration changes after the snapshot, also those that follow a damaged entry.</summary>
+    /// <summary>Reads the intact configuration changes after the snapshot, including those that follow a damaged entry.</summary>
     public IEnumerable<Entry> ReadConfChanges()
     {
         var covered = Math.Max(_entries.Offset.Value, LatestSnapshot?.Metadata.Index.Value ?? 0);
@@ -343,7 +353,8 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>
-    /// Sets the snapshot for followers to a complete snapshot of the group's own applied state. The entries do not change.
+    /// Sets the snapshot that is sent to followers. It must be a complete snapshot of this member's applied state. The entries do not
+    /// change.
     /// </summary>
     public void Offer(Snapshot snapshot)
     {
@@ -354,8 +365,9 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>
-    /// The position of an entry's payload in its segment, so that a payload file can refer to it instead of copying it. Returns the default
-    /// if the entry is not durable, not readable or too small, or if the log does not allow such references now.
+    /// The position of an entry's payload in its segment, so that a part (an immutable data file that snapshots share) can refer to those
+    /// bytes instead of copying them. Returns the default if the entry is not durable, not readable or too small, or if the folder's format
+    /// or a lack of free space rules out such references.
     /// </summary>
     internal LogPosition PositionOf(LogIndex index) =>
         index > _entries.Offset

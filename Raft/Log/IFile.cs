@@ -22,8 +22,8 @@ public interface IFile : IDisposable
     void Sync();
 
     /// <summary>
-    /// Writes all of <paramref name="source"/> at <paramref name="offset"/>, and returns when it is on disk. Earlier writes are not
-    /// affected. After a failure, the state of this write is unknown.
+    /// Writes all of <paramref name="source"/> at <paramref name="offset"/>, and returns when it is on disk. Earlier unsynced writes do not
+    /// necessarily become durable with it. After a failure, the state of this write is unknown.
     /// </summary>
     void WriteDurably(ReadOnlySpan<byte> source, long offset)
     {
@@ -32,7 +32,8 @@ public interface IFile : IDisposable
     }
 
     /// <summary>
-    /// Removes the bytes from <paramref name="length"/> on, which are unused. It need not be durable, and by default has no effect.
+    /// Removes the bytes from <paramref name="length"/> on, which are unused. The truncation need not be durable. The default
+    /// implementation does nothing.
     /// </summary>
     void Shorten(long length) { }
 
@@ -46,7 +47,7 @@ public interface IFile : IDisposable
     internal void WriteThrottled(ReadOnlySpan<byte> source, long offset) => WriteAt(source, offset);
 
     /// <summary>
-    /// Like <see cref="WriteAt"/>, but bypasses the kernel's cache if it can. It is for the zeros that fill a new segment.
+    /// Like <see cref="WriteAt"/>, but bypasses the kernel's cache if it can. It is for the zeros that fill a new segment file of the log.
     /// </summary>
     internal void WriteUncached(ReadOnlySpan<byte> source, long offset, bool isThrottled) => WriteAt(source, offset);
 }

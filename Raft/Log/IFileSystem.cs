@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log;
 /// </summary>
 public interface IFileSystem
 {
-    /// <summary>The name of the folder in messages.</summary>
+    /// <summary>The name of the folder, for error messages.</summary>
     string Name { get; }
 
     /// <summary>The free bytes of the disk; <c>long.MaxValue</c> if they are not known.</summary>
@@ -26,7 +26,7 @@ public interface IFileSystem
 
     /// <summary>Whether a file name still refers to an open file. Called after each write of the log, so it must be cheap.</summary>
     /// <param name="name">The name.</param>
-    /// <param name="file">The file, which was opened here; null for any file.</param>
+    /// <param name="file">A file that this file system has opened; null only checks that the name exists.</param>
     bool IsLinked(string name, IFile? file) => true;
 
     /// <summary>Creates an empty file and reserves <paramref name="bytes"/> bytes. Replaces an existing file of that name.</summary>
@@ -46,8 +46,8 @@ public interface IFileSystem
     IDisposable Lock(string name);
 
     /// <summary>
-    /// Runs work in the background that only uses files which are not open elsewhere. Used to prepare segments. A simulation decides when
-    /// it runs.
+    /// Runs disk work in the background, such as preparing or reading a log segment, or deleting unused files. A simulated file system can
+    /// choose when the work runs.
     /// </summary>
     IBackgroundWork Start(Action work);
 }

@@ -9,6 +9,6 @@ namespace Wetware.Raft.Log;
 /// <param name="Cluster">The cluster.</param>
 /// <param name="Node">The node.</param>
 /// <param name="Incarnation">
-/// The number for a new folder. An existing folder keeps its own, which <see cref="WriteAheadLog.Identity"/> returns.
+/// The incarnation to store if the folder is new. An existing folder keeps its own, which <see cref="WriteAheadLog.Identity"/> returns.
 /// </param>
 public readonly record struct LogIdentity(ulong Cluster, NodeId Node, ulong Incarnation);

@@ -6,8 +6,8 @@ namespace Wetware.Raft.Log;
 public static class LogLimits
 {
     /// <summary>
-    /// The default size of a segment in bytes: large enough that a new one is rarely needed, and small enough that compaction frees room in
-    /// steps.
+    /// The default size of a segment (one file of the log) in bytes: large enough that a new one is rarely needed, and small enough that
+    /// compaction frees room in steps.
     /// </summary>
     public const int SegmentBytesDefault = 64 << 20;
 
@@ -46,8 +46,8 @@ public static class LogLimits
     public const int SegmentPartBeforeNext = 8;
 
     /// <summary>
-    /// If the disk has room for fewer segments than this, the next segment is created at once. A restart on a full disk can then use that
-    /// segment.
+    /// If the disk has room for fewer segments than this, the next segment is created without waiting for the current one to fill. A
+    /// restart, which always begins a new segment, can then use it on a full disk.
     /// </summary>
     public const int ScarceSegments = 4;
 
@@ -63,7 +63,7 @@ public static class LogLimits
     /// </summary>
     internal const int LendingSegmentsMin = 16;
 
-    /// <summary>The first format of a data folder in which parts can refer to segments.</summary>
+    /// <summary>The lowest format number of a data folder in which parts can refer to segments.</summary>
     internal const int MapFormatMin = 10;
 
     /// <summary>
@@ -73,13 +73,13 @@ public static class LogLimits
     internal const int LentEntrySectorsMin = 3;
 
     /// <summary>
-    /// The mean batch size in bytes above which the next segment is not filled with zeros first. For such batches, writing everything twice
-    /// would halve the throughput.
+    /// The mean batch size in bytes above which the next segment is not filled with zeros first. Zeros speed up the syncs of small batches.
+    /// For large ones, writing each block twice would halve the throughput.
     /// </summary>
     internal const int BulkBatchBytes = 48 << 10;
 
     /// <summary>
-    /// The maximum number of unused segment files of an earlier run that are kept for reuse. Opening the log needs one, and the rest are
+    /// The maximum number of unused segment files that are kept for reuse as new segments. Opening the log needs one. Further ones are
     /// deleted.
     /// </summary>
     public const int SpareSegmentsMax = 1;
@@ -88,8 +88,8 @@ public static class LogLimits
     public const int GroupsMax = 1 << 16;
 
     /// <summary>
-    /// The maximum number of entries of a group that may be missing between two known ones. With more, recovery rejects the file instead of
-    /// allocating memory.
+    /// The maximum number of entries of a group that may be missing between two entries that recovery finds. With more, recovery rejects
+    /// the log instead of allocating memory for the gap.
     /// </summary>
     public const int GapEntriesMax = 1 << 24;
 

@@ -26,11 +26,11 @@ internal sealed class LogMetadata(
     }
 
     /// <summary>
-    /// Lists the identity file, the state slots and the hard state records that no write is changing. Must be enumerated on the log's
-    /// thread.
+    /// Lists the identity file, the slots of the state file (each group's saved term, vote and first index) and the latest hard state
+    /// records. Slots and records that are being written are left out. Must be enumerated on the log's thread.
     /// </summary>
     /// <param name="groups">All groups.</param>
-    /// <param name="durable">The last batch that is on disk.</param>
+    /// <param name="durable">The number of the last batch (one write to the log) that is on disk.</param>
     public IEnumerable<StoredMetadata> Locate(IEnumerable<GroupLog> groups, ulong durable)
     {
         yield return new($"the file {FileNames.Identity}", health, IsIdentityIntact, TryRewriteIdentity);

@@ -6,7 +6,8 @@ namespace Wetware.Raft.Log;
 /// <summary>
 /// Opens a data folder: checks its owner, finds the chain of segments from the newest one with a batch back to the oldest, and replays it.
 /// A batch is one write and sync, and each segment's link record names the previous segment. A spare is a segment file outside the chain.
-/// Ballast files are placeholders that reserve disk space. Changes nothing on disk before all of that has succeeded.
+/// Ballast files are placeholders that reserve disk space. A start is one opening of the log. The state file has each group's saved hard
+/// state, in slots. An existing folder is not changed before the replay has succeeded.
 /// </summary>
 internal sealed class LogOpener(IFileSystem files, LogOptions options)
 {
@@ -24,7 +25,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     private byte[] _newest = [];
     private int _newestZeroBytes;
 
-    // The chain, newest first: the segment, its end (zero: unknown), the number of the batch after its last, and its link record.
+    // The chain, newest first: the segment, the byte offset of its end (zero: unknown), the number of the batch after its last, and its
+    // link record.
     private readonly List<Link> _chain = [];
 
     /// <summary>Which segment comes next while <see cref="FindChain"/> walks from the newest segment to the oldest.</summary>
@@ -109,7 +111,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         var last = Replay(replay, out var report);
 
         // The state file names only batches that were synced. Say it names batch 40, and the segments end with 39. Then batch 40 was not
-        // torn by a crash, but acknowledged and later destroyed. A missing newest segment had at least one batch more.
+        // torn by a crash, but acknowledged and later destroyed. If the newest segment is missing, it held at least one further batch,
+        // which is lost too.
         var firstMissing = Math.Max(1, last.NextSequence);
         var next = Math.Max(firstMissing, Highest(static slot => slot.Batch + 1)) + (lacksTail ? 1UL : 0);
         if (next > firstMissing)
@@ -125,8 +128,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             group.LatestSnapshot = log.Snapshots.LatestFor(group);
         }
 
-        // After a failed sync, file names and state slots may be readable from the kernel's cache but not on disk. So sync them before
-        // deleting any file that they show as unneeded.
+        // After a failed sync, file names and state slots may be readable from the kernel's cache but not on disk. So sync the names and
+        // rewrite the slots before deleting any file that they show as unneeded.
         files.SyncFolder();
         _state!.WriteAgain(_slots);
 
@@ -187,7 +190,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(free, spareBytes));
         var repeated = last.LastRecordBytes == 0 ? 0 : last.End - last.LastStart;
 
-        // A full-size segment must leave room for the ballast, and for the segments to which its entries are copied when it is recycled.
+        // A full-size segment must leave room for the ballast, and for the segments to which its needed entries are copied before it can be
+        // freed.
         var room = Math.Min(free - _sizes.StartBallastBytes, free / 3 * 2);
         return _sizes.Within(bytes, Math.Max(room, spareBytes), bytesMin: repeated + (4 * _options.SectorBytes));
     }
@@ -272,7 +276,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         }
         else
         {
-            // The newest segment contains only the copied batch, so link the new segment to the newest one's predecessor.
+            // The batch to copy is the only one in the newest segment, so link the new segment to the newest one's predecessor.
             log.Start(number, last.NextSequence - 1, link.Previous, (int)link.PreviousEnd, bytes, records);
         }
     }
@@ -402,8 +406,8 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             end = link is null ? 0 : Bounded(link.Value, number);
             next = link is null ? 0 : link.Value.LastBatch + 1;
 
-            // The chain is complete if the link names no segment, or one that a checkpoint has freed. If the link is unreadable, the chain
-            // continues with the next lower number, and is complete at the oldest segment.
+            // The chain is complete if the link names no segment, or one that the state file shows as freed. If the link is unreadable, the
+            // chain continues with the next lower number, and is complete at the oldest segment.
             step = link switch
             {
                 null => number <= Math.Max(oldest, numbers[^1]) ? ChainStep.Complete : ChainStep.NextLower,
@@ -496,8 +500,9 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             _newestZeroBytes = zeroBytes;
         }
 
-        // An intact link counts even if the rest of its batch is lost, as it will once the segment is no longer the newest. Otherwise this
-        // start would replay the previous segment beyond its linked end, and rely on entries that the next start does not find.
+        // An intact link record counts even if the rest of its batch is lost. Later starts, for which this segment is no longer the newest,
+        // use the link in any case. If this start ignored the link, it would replay the previous segment beyond its linked end, and rely on
+        // entries that the next start does not find.
         return IntactLink(segment, salt) ?? finder.Link;
     }
 

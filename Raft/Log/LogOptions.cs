@@ -6,18 +6,22 @@ public sealed record LogOptions
     /// <summary>The expected owner of the data folder. A new folder is marked with it.</summary>
     public required LogIdentity Identity { get; init; }
 
-    /// <summary>The size of a segment in bytes; a multiple of <see cref="SectorBytes"/>. Only used for a new folder.</summary>
+    /// <summary>
+    /// The size of a segment (one file of the log) in bytes; a multiple of <see cref="SectorBytes"/>. Only used for a new folder.
+    /// </summary>
     public int SegmentBytes { get; init; } = LogLimits.SegmentBytesDefault;
 
     /// <summary>
-    /// Whether a new log's first segment has a sixteenth of <see cref="SegmentBytes"/>, if the disk has much room. From format 4 on (see
-    /// <see cref="WriteAheadLog.RaiseFormat"/>), that segment's file is equally small, and the next segment has a quarter.
+    /// Whether a new log's first segment holds only a sixteenth of <see cref="SegmentBytes"/>, if the disk has room for 16 full segments.
+    /// From folder format 4 on (see <see cref="WriteAheadLog.RaiseFormat"/>), that segment's file is equally small, and the second segment
+    /// has a quarter of the full size.
     /// </summary>
     public bool StartsSmall { get; init; }
 
     /// <summary>
-    /// Whether the log reserves about a quarter of <see cref="SegmentBytes"/> in placeholder files when the disk is filling, and continues
-    /// in small segments. The reserve lets the log be opened again on a full disk. Requires folder format 4 or later.
+    /// Whether the log reserves about a quarter of <see cref="SegmentBytes"/> in placeholder files when the disk is filling, and uses
+    /// smaller segments when full-size ones no longer fit. The reserve lets the log be opened again on a full disk. Requires folder format
+    /// 4 or later.
     /// </summary>
     public bool KeepsBallast { get; init; }
 
@@ -25,8 +29,8 @@ public sealed record LogOptions
     public int SectorBytes { get; init; } = LogLimits.SectorBytesDefault;
 
     /// <summary>
-    /// Whether a log opens although its newest segments are missing. They then count as <see cref="RecoveryReport.LostBatches"/>, and
-    /// cannot be put back. This loss can be detected only in folders of format 5 or later.
+    /// Whether a log opens although its newest segments are missing. They then count as <see cref="RecoveryReport.LostBatches"/>, and the
+    /// loss is permanent: putting the files back later does not undo it. This loss can be detected only in folders of format 5 or later.
     /// </summary>
     public bool AllowsMissingTail { get; init; }
 

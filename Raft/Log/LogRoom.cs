@@ -61,7 +61,7 @@ public sealed class LogRoom
     /// <inheritdoc cref="LogTail.ReserveBytes"/>
     public int ReserveBytes => _tail.ReserveBytes;
 
-    /// <summary>The room on the disk at the last <see cref="Look"/>. Any thread can read it.</summary>
+    /// <summary>The free bytes of the disk that the log could use at the last <see cref="Look"/>. Any thread can read it.</summary>
     public long FreeBytes => _tail.FreeBytes;
 
     /// <summary>
@@ -74,8 +74,8 @@ public sealed class LogRoom
     public bool IsCramped => Space != LogSpace.Enough && ReserveBytes < _segmentBytes / 8 && !CanRecycle;
 
     /// <summary>
-    /// Whether the disk is full and the next segment is not ready. The owner should then write few, large batches, which waste less of the
-    /// current segment on padding.
+    /// Whether the disk is full and the next segment is not ready. The code that owns the log should then write few, large batches, which
+    /// waste less of the current segment on padding.
     /// </summary>
     public bool AwaitsSegment =>
         Space != LogSpace.Enough && _tail.NextBytes == 0 && (_recycling.IsRunning || ReserveBytes < _segmentBytes / 4);
@@ -90,7 +90,9 @@ public sealed class LogRoom
         set => _maker.ForState.SnapshotBytes = value;
     }
 
-    /// <summary>By how much new snapshots of all groups would be larger than the stored ones.</summary>
+    /// <summary>
+    /// By how many bytes new snapshots of all groups would together be larger than the stored ones. The code that owns the log sets it.
+    /// </summary>
     public long SnapshotGrowthBytes
     {
         get => _maker.ForState.GrowthBytes;
@@ -103,7 +105,8 @@ public sealed class LogRoom
     private bool CanRecycle => Space != LogSpace.Enough && _segments.Oldest != _stuck && (_recycling.IsRunning || _recycling.CanFreeAll());
 
     /// <summary>
-    /// Whether the log could still recycle all its segments after a snapshot of a group that is <c>grownBytes</c> larger than the last one.
+    /// Whether the log could still recycle all its segments after <c>group</c> has stored a snapshot that is <c>grownBytes</c> larger than
+    /// its previous one.
     /// </summary>
     public bool CanAfford(GroupLog group, long grownBytes)
     {
@@ -117,17 +120,17 @@ public sealed class LogRoom
     /// Frees disk space for another file until <see cref="EndLoan"/>: it deletes a ballast file and, if that is too little, the prepared
     /// next segment.
     /// </summary>
-    /// <param name="bytes">About how large that file is.</param>
+    /// <param name="bytes">The approximate size of the other file, such as a snapshot, in bytes.</param>
     /// <returns>False if too little space can be freed, or if that space is already lent or in use.</returns>
     /// <exception cref="LogFailedException">The disk failed.</exception>
     public bool TryLend(long bytes) => !(_recycling.IsRunning && _tail.NextBytes > 0) && _tail.TryLend(bytes);
 
     /// <summary>
     /// On a full disk, copies some needed entries out of the oldest segment, or moves on to the next segment, so that the oldest can be
-    /// freed later. Call it between flushes, when nothing can be reclaimed.
+    /// freed later. Call it between flushes, when <c>CanReclaim</c> is false.
     /// </summary>
     /// <param name="bytesMax">The approximate limit on the copied bytes.</param>
-    /// <returns>Whether it has added to the open batch, which should then be flushed.</returns>
+    /// <returns>Whether the caller should flush, because records may have been added to the open batch (the next write).</returns>
     /// <exception cref="LogFailedException">The log has stopped.</exception>
     public bool Recycle(long bytesMax)
     {
@@ -243,7 +246,9 @@ public sealed class LogRoom
         return _freed;
     }
 
-    /// <summary>Collects the state of the groups that would be lost with the unneeded segments.</summary>
+    /// <summary>
+    /// Collects each group's hard state and first index, which would otherwise be lost when the unneeded segments are deleted.
+    /// </summary>
     /// <returns>
     /// Whether segments can be freed. If so, <see cref="RunReclaim"/> and <see cref="EndReclaim"/> must follow before the next flush.
     /// </returns>
@@ -288,8 +293,8 @@ public sealed class LogRoom
     }
 
     /// <summary>
-    /// Writes the collected state and deletes the segments. It uses no data that the owner changes in the meantime, so any one thread can
-    /// run it.
+    /// Writes the collected state and deletes the segments. It uses no data that the log's thread changes in the meantime, so another
+    /// thread can run it.
     /// </summary>
     /// <exception cref="DiskFullException">There is no room for the state of the groups. The log continues.</exception>
     /// <exception cref="LogFailedException">The disk failed.</exception>
@@ -309,7 +314,7 @@ public sealed class LogRoom
         }
     }
 
-    /// <summary>Removes the segments that <see cref="RunReclaim"/> has deleted.</summary>
+    /// <summary>Closes and forgets the segments whose files <see cref="RunReclaim"/> has freed.</summary>
     /// <param name="isDone">Whether <see cref="RunReclaim"/> succeeded. If not, nothing changes.</param>
     public void EndReclaim(bool isDone)
     {

@@ -11,8 +11,8 @@ namespace Wetware.Raft.Log;
 /// </summary>
 /// <remarks>
 /// Invariants: batches have consecutive numbers, and each lies within one segment. Those up to <see cref="Durable"/> are on disk, and
-/// <see cref="Sequence"/> is the number of the open one. At most one flush is in progress, and it has all closed batches that precede the
-/// ones being collected.
+/// <see cref="Sequence"/> is the number of the open one. At most one flush is in progress. It writes every batch that was closed before it
+/// began and is not on disk yet.
 /// </remarks>
 internal sealed class LogTail(LogOptions options, SegmentTable segments, SegmentSizes sizes, SegmentMaker maker, DiskHealth health)
 {
@@ -45,7 +45,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         /// <summary>No flush is in progress.</summary>
         Idle,
 
-        /// <summary><see cref="BeginFlush"/> has closed the batches. They may not be on disk yet.</summary>
+        /// <summary><see cref="BeginFlush"/> has closed the batches. They might not be on disk yet.</summary>
         Closed,
 
         /// <summary><see cref="RunFlush"/> has synced them. Only now may <see cref="EndFlush"/> report them as durable.</summary>
@@ -99,7 +99,10 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>The disk space for further segments: the prepared one, a spare file, and the free space.</summary>
     public long RoomBytes => (maker.IsWorking ? maker.Bytes : NextBytes + Math.Min(FreeBytes, int.MaxValue)) + maker.SpareBytes;
 
-    /// <summary>Whether the space of the next segment is lent to another file, so that no segment may be prepared.</summary>
+    /// <summary>
+    /// Whether the space of the next segment is lent to another file, such as a snapshot. Meanwhile, no next segment is prepared in
+    /// advance.
+    /// </summary>
     public bool IsLending => _isLending;
 
     private bool NeedsBallast => sizes.KeepsBallast && FreeBytes < (long)LogLimits.BallastSegments * options.SegmentBytes;
@@ -309,12 +312,18 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         return _isLending = true;
     }
 
-    /// <summary>Makes room for the state file, by deleting the ballast file for small snapshots. It returns with the next segment.</summary>
+    /// <summary>
+    /// Makes room for the state file, by deleting the ballast file for small snapshots. That ballast file is created again when the next
+    /// segment is prepared.
+    /// </summary>
     /// <remarks>
-    /// Say that ballast is missing, segment 1 is empty, 3 is the current one, and 4 is prepared. Freeing segment 1 needs two more sectors
-    /// in the state file. No snapshot may borrow segment 4 while old segments are being freed, so the disk would stay full for ever.
+    /// Why the prepared segment may have to go: say that ballast file is missing, segment 1 has no needed entries, 3 is the current one,
+    /// and 4 is prepared. Freeing segment 1 needs two more sectors in the state file. No snapshot may borrow segment 4 while old segments
+    /// are being freed, so unless segment 4 is deleted here, the disk stays full for ever.
     /// </remarks>
-    /// <param name="hasFailed">Whether the state file has already failed to grow. Then the prepared segment goes if there is no ballast.</param>
+    /// <param name="hasFailed">
+    /// Whether the state file has already failed to grow. If so, and that ballast file does not exist, the prepared segment is deleted.
+    /// </param>
     public void MakeRoomForState(bool hasFailed)
     {
         try

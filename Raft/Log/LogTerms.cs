@@ -5,7 +5,7 @@ namespace Wetware.Raft.Log;
 /// <summary>What is certain about the terms of a log, whose entries may be damaged or lost. Immutable.</summary>
 /// <param name="Compacted">The last entry that a snapshot has replaced.</param>
 /// <param name="Commit">The last entry that is known to be committed.</param>
-/// <param name="Ranges">At most one for each term. Lost entries can leave gaps between them.</param>
+/// <param name="Ranges">The index ranges whose term is known, at most one for each term. Lost entries can leave gaps between them.</param>
 public sealed record LogTerms(LogIndex Compacted, LogIndex Commit, IReadOnlyList<TermRange> Ranges)
 {
     /// <summary>
@@ -18,7 +18,7 @@ public sealed record LogTerms(LogIndex Compacted, LogIndex Commit, IReadOnlyList
     /// </remarks>
     public bool Includes(LogIndex index, Term term) => Ranges.Any(range => range.Term == term && range.Last >= index);
 
-    /// <summary>Whether this log certainly has another term at an index.</summary>
+    /// <summary>Whether this log's entry at the given index certainly has a different term than the given one.</summary>
     public bool Contradicts(LogIndex index, Term term) =>
         Ranges.Any(range => range.Last >= index && (range.Term < term || (range.Term > term && range.First <= index)));
 

@@ -12,8 +12,9 @@ internal sealed class PositionIndex(PositionPages spares)
     private const int PageShift = PositionPages.PageShift;
     private const int PageSize = PositionPages.PageSize;
 
-    // A ring of pages whose length is a power of two. The entry with ordinal i is in page i >> PageShift, modulo the length. Ordinals only
-    // grow. Invariant: pages of ordinals in [_first, _end) are not null.
+    // A ring of pages whose length is a power of two. Each added position gets the next ordinal, and dropping the first ones does not
+    // renumber the rest. The position with ordinal i is in page i >> PageShift, modulo the length. Invariant: pages of ordinals in [_first,
+    // _end) are not null.
     private EntryPosition[]?[] _pages = new EntryPosition[4][];
     private ulong _first;
     private ulong _end;

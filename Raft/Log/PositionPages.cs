@@ -9,7 +9,7 @@ internal sealed class PositionPages
     /// </summary>
     public const int PageSize = 1 << PageShift;
 
-    /// <summary>The logarithm of <see cref="PageSize"/>.</summary>
+    /// <summary>The base-2 logarithm of <see cref="PageSize"/>.</summary>
     public const int PageShift = 9;
 
     // The maximum number of unused pages that are kept (6 MiB): about what a few busy groups free in one compaction.

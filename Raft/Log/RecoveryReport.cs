@@ -3,7 +3,10 @@ namespace Wetware.Raft.Log;
 /// <summary>The result of opening a data folder. A batch is the records of one write and sync.</summary>
 public sealed record RecoveryReport
 {
-    /// <summary>Whether the folder is new. A node with a known id must then join again as a learner.</summary>
+    /// <summary>
+    /// Whether the folder is new. If the cluster already knows this node's id, the node has lost its data, and must join again as a
+    /// learner.
+    /// </summary>
     public bool IsFresh { get; init; }
 
     /// <summary>Segments read.</summary>

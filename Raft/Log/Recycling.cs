@@ -68,13 +68,13 @@ internal sealed class Recycling(SegmentTable segments, LogTail tail, SegmentSize
         _through = 0;
     }
 
-    /// <summary>Whether a pass could free all segments.</summary>
+    /// <summary>Whether a pass could free all existing segments, including the current one.</summary>
     /// <param name="takenBytes">The disk space that another file, such as a snapshot, takes before the pass.</param>
-    /// <param name="keptShare">The fraction of the entries' bytes that is still needed then, from 0 to 1.</param>
+    /// <param name="keptShare">The fraction of the entries' bytes that is still needed when the pass runs, from 0 to 1.</param>
     public bool CanFreeAll(long takenBytes = 0, double keptShare = 1) =>
         Plan(tail.RoomBytes - takenBytes, keptShare, MarginBytes).Through == tail.Active.Number;
 
-    /// <summary>The last segment that a pass can free, and the room that it gains.</summary>
+    /// <summary>The number of the last segment that a pass can free (zero if none), and the bytes that the pass gains.</summary>
     private (ulong Through, long Gain) Plan(long room, double keptShare, int margin)
     {
         var (through, gain) = (0UL, 0L);

@@ -12,7 +12,7 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
 
     public IFile File { get; } = file;
 
-    /// <summary>The bytes that the header and the batches can take.</summary>
+    /// <summary>The capacity of the segment in bytes, including its header.</summary>
     public int Bytes { get; init; }
 
     /// <summary>Whether the file is extended from <see cref="Bytes"/> to the full size of a segment by a sparse region (a hole).</summary>
@@ -33,7 +33,8 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
     public long LiveBytes { get; private set; }
 
     /// <summary>
-    /// The padding that remained when entries were copied into this segment to free space. Copying them again would not free it.
+    /// The bytes of padding that were written when entries were copied into this segment to free older ones. Copying the entries again
+    /// would not win these bytes back.
     /// </summary>
     public long SlackBytes { get; set; }
 
@@ -47,7 +48,7 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
         LiveBytes += RecordHeader.Occupied(length);
     }
 
-    /// <summary>Removes an entry that <paramref name="batch"/> marked as unneeded.</summary>
+    /// <summary>Stops counting an entry as needed, because <paramref name="batch"/> has compacted, replaced or moved it.</summary>
     public void DropLive(int length, ulong batch)
     {
         Live--;

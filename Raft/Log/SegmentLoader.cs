@@ -53,7 +53,7 @@ internal sealed class SegmentLoader(IFileSystem files)
         _work = files.Start(() => Require(file.ReadAt(buffer.AsSpan(0, bytes), 0), bytes, number));
     }
 
-    /// <summary>Waits for the segment that is being read. The caller must return the memory.</summary>
+    /// <summary>Waits for the segment that is being read. The caller must pass the buffer to <c>Return</c> afterwards.</summary>
     /// <exception cref="ShortReadException">The file is too short.</exception>
     public byte[] Take()
     {

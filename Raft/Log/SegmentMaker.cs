@@ -81,7 +81,9 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         files.Delete(FileNames.Segment(_number));
     }
 
-    /// <summary>Checks whether the preparation failed because there was no room. If so, it can be requested again.</summary>
+    /// <summary>
+    /// Checks whether preparing the next segment failed because there was no room. If so, <c>Start</c> can be called again.
+    /// </summary>
     public void Look()
     {
         if (_work is not { IsDone: true })
@@ -102,7 +104,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
     /// <summary>Adds a file that no segment needs any more, for reuse.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="isWanted">False deletes it.</param>
+    /// <param name="isWanted">False deletes the file. So does true if enough files are kept already.</param>
     public void Reuse(string name, bool isWanted)
     {
         if (isWanted && _spares.Count < LogLimits.SpareSegmentsMax)
@@ -132,8 +134,9 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         {
             if (holdsBallast)
             {
-                // Beyond its minimum, the ballast for a restart leaves room for the other one. With 11 MiB free and a segment of 4 MiB,
-                // it takes 6 MiB. If it took 7, the snapshot after a purge would find no room to borrow.
+                // The ballast for a restart exceeds its minimum size only as far as the ballast for snapshots still fits. With 11 MiB free
+                // and a segment of 4 MiB, it takes 6 MiB and leaves 1. If it took 7, the snapshot that frees the log after a queue is
+                // purged would find no room.
                 var beside = FreeBytes - (spare is null ? bytes : 0) - (_forLoan.Bytes == 0 ? sizes.LoanBallastBytesMin : 0);
                 _forStart.Hold(sizes.Smallest, (int)Math.Clamp(beside, sizes.Smallest, sizes.StartBallastBytes));
             }

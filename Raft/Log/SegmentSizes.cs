@@ -2,8 +2,8 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// The sizes of the segments of a log. A new log can begin with a segment of a sixteenth of the full size, and then one of a quarter.
-/// Formats before <see cref="FormatMin"/> require every file to have the full length. A new folder has such a format until its owner raises
-/// it, so its first segment is padded with a sparse region (a hole) until then.
+/// Data folder formats before <see cref="FormatMin"/> require every file to have the full length. A new folder has such a format until the
+/// code that owns the log raises the format number. Until then, the first segment's file is padded with a sparse region (a hole).
 /// </summary>
 internal sealed class SegmentSizes(LogOptions options)
 {
@@ -38,8 +38,8 @@ internal sealed class SegmentSizes(LogOptions options)
     public int Smallest => Full / Growth / Growth;
 
     /// <summary>
-    /// The size of the ballast file (a placeholder that reserves disk space) for a restart. Deleting both ballast files frees room for a
-    /// quarter-size segment, into which a start can copy a large last batch.
+    /// The size of the ballast file (a placeholder that reserves disk space) for a restart. Deleting it and the ballast file for snapshots
+    /// frees room for a quarter-size segment. Opening the log copies the last write, which may be large, into that segment.
     /// </summary>
     public int StartBallastBytes => (Growth - 1) * Smallest;
 
@@ -55,8 +55,12 @@ internal sealed class SegmentSizes(LogOptions options)
     public bool IsSmall(long bytes) => CanVary && (bytes == Smallest || bytes == Smallest * Growth);
 
     /// <summary>The size of the segment with which a log continues when it is opened.</summary>
-    /// <param name="newest">The size of the newest segment, whose last batch must fit; zero for a new log.</param>
-    /// <param name="freeBytes">The room on the disk, with spare files. If a full segment does not fit, a small one may.</param>
+    /// <param name="newest">
+    /// The size of the newest existing segment; zero for a new log. Its last write is copied to the new segment, and must fit there.
+    /// </param>
+    /// <param name="freeBytes">
+    /// The room on the disk, counting unused segment files that can be reused. If a full segment does not fit, a small one may.
+    /// </param>
     public int AtOpen(int newest, long freeBytes) =>
         newest == 0 ? (MayBeSmall(freeBytes) ? Smallest : Full)
         : !Pads && (MayBeSmall(freeBytes) || freeBytes < Full) ? newest

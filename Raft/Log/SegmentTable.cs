@@ -74,7 +74,8 @@ internal sealed class SegmentTable
 
     private void Grow()
     {
-        // Numbers have gaps after interrupted starts, so the ring may need more room than the count requires.
+        // Segment numbers can have gaps, for example after a crash while the log was being opened, so the ring may need more room than the
+        // count requires.
         _byNumber = new Segment?[_byNumber.Length * 2];
         foreach (var segment in _inOrder)
         {

@@ -2,8 +2,9 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Reserves disk space for a snapshot that is larger than a segment. Without a snapshot, a log on a full disk could never be shortened.
-/// Placeholder files keep the space from other programs, and their number follows the size of the state. Space that they do not cover yet
-/// is only withheld from the log's own segments. Must be used on the log's thread.
+/// Placeholder files keep the space from other programs, and their number grows and shrinks with the expected size of the snapshot.
+/// Reserved space that no such file covers yet is "withheld": the log does not use it for segments, but other programs can still take it.
+/// Must be used on the log's thread.
 /// </summary>
 internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
 {
@@ -44,8 +45,8 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
     private long HeldBytes => (long)_pieces.Count * PieceBytes;
 
     /// <summary>
-    /// The space to reserve while the log is opened and the size of the state is unknown: as much as the last run reserved, or the largest
-    /// snapshot file that exceeds a segment.
+    /// The space to reserve while the log is opened and the size of the state is unknown: as much as the last run reserved, or the size of
+    /// the largest snapshot file that exceeds a segment, whichever is more.
     /// </summary>
     public static long AtOpen(IReadOnlyList<string> names, Func<string, long> lengthOf, SegmentSizes sizes) =>
         names
@@ -101,8 +102,8 @@ internal sealed class SnapshotBallast(IFileSystem files, SegmentSizes sizes)
             return;
         }
 
-        // The reserve covers the unwritten rest of the snapshot, and the growth of the state since the last one. One more piece allows for
-        // small segments, and for growth until the next call.
+        // The reserve covers the unwritten rest of the snapshot, and the growth of the state since the last one. One more placeholder file
+        // allows for small segments, and for growth until the next call.
         var wanted = unwritten + Math.Max(0, GrowthBytes - Math.Max(0, surplus)) + PieceBytes;
         var owedBytes = Math.Max(0, -surplus) + otherBytes;
         IsShort = unwritten - HeldBytes - leaving > free && surplus >= nextBytes;

@@ -9,9 +9,9 @@ namespace Wetware.Raft.Log;
 /// safe for concurrent use.
 /// </summary>
 /// <param name="file">The file, which the caller closes.</param>
-/// <param name="name">Its name in messages.</param>
+/// <param name="name">Its name, for error messages.</param>
 /// <param name="header">Its header.</param>
-/// <param name="store">The store to which damage is reported; null if the file is in none.</param>
+/// <param name="store">The store to which damage is reported; null if damage is only thrown, as for a backup.</param>
 internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader header, PartStore? store)
 {
     private readonly long _tableAt = header.DataBytes - header.PartBytes;
@@ -21,7 +21,7 @@ internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader hea
     /// <summary>The bytes of all chunks, without their headers.</summary>
     public long Bytes => _tableAt + _tableBytes;
 
-    /// <exception cref="LogFormatException">The table is damaged.</exception>
+    /// <exception cref="LogFormatException">The list of parts, at the end of the file, is damaged.</exception>
     public PartTable ReadTable()
     {
         var rows = _tableBytes == 0 || _tableBytes < file.Length ? new byte[_tableBytes] : throw Damage("its list of parts");
@@ -61,7 +61,7 @@ internal sealed class SnapshotChunks(IFile file, string name, SnapshotHeader hea
             : throw Damage($"chunk {chunk}");
     }
 
-    /// <summary>Reads from a position to the end of its chunk at most, and compares no checksum.</summary>
+    /// <summary>Reads from a position until the destination is full or the chunk ends. It does not verify the checksum.</summary>
     /// <returns>The number of bytes; 0 if the file is too short or the sector is unreadable.</returns>
     public int ReadUnverified(long position, Span<byte> destination)
     {

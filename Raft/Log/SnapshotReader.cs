@@ -41,7 +41,10 @@ public sealed class SnapshotReader : IDisposable
     /// <summary>The metadata of the snapshot.</summary>
     public SnapshotMetadata Metadata => _header.Metadata;
 
-    /// <summary>Bytes of a single file with all data and their checksums, which <see cref="SnapshotFile"/> can read.</summary>
+    /// <summary>
+    /// The size in bytes of the snapshot as one self-contained file, with all data and checksums, which <see cref="SnapshotFile"/> can
+    /// read.
+    /// </summary>
     public long FileBytes => SnapshotHeader.Bytes + Reference.Bytes + (SnapshotChunk.HeaderBytes * ChunkCount);
 
     private long ChunkCount => (Reference.Bytes + LogLimits.SnapshotChunkBytes - 1) / LogLimits.SnapshotChunkBytes;
@@ -137,8 +140,8 @@ public sealed class SnapshotReader : IDisposable
     /// </summary>
     /// <param name="position">The sum of the results of the earlier calls.</param>
     /// <returns>
-    /// The number of verified bytes; 0 at the end. Also 0 once the snapshot is deleted, because an open reader keeps its disk space from
-    /// being freed.
+    /// The number of verified bytes; 0 at the end. Also 0 once the snapshot is deleted, so that the caller stops and closes this reader,
+    /// which would keep the disk space from being freed.
     /// </returns>
     /// <exception cref="LogFormatException">They are damaged.</exception>
     public int VerifyOwn(long position)

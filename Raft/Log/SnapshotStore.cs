@@ -28,8 +28,11 @@ public sealed class SnapshotStore
         SnapshotWriter? Writer = null
     );
 
-    /// <summary>Sets <see cref="PartStore.IsSuspect"/> for the next start, so that it can fetch snapshots from other members.</summary>
-    /// <returns>False if the disk does not allow that.</returns>
+    /// <summary>
+    /// Sets <see cref="PartStore.IsSuspect"/> for the next start, so that the restarted node verifies its snapshots, and can replace
+    /// damaged ones from other members.
+    /// </summary>
+    /// <returns>False if the marker file could not be created.</returns>
     public bool TryMarkSuspect()
     {
         try
@@ -101,7 +104,8 @@ public sealed class SnapshotStore
         var file = OpenFile(name);
         try
         {
-            // The same snapshot may have been stored again from another sender, which may have encoded it differently.
+            // The file's header takes precedence over the size and checksum in the argument. The same snapshot may have been stored again
+            // from another sender, which may have encoded it differently.
             var isNamed = SnapshotHeader.TryRead(file, out var header) && header.IsComplete;
             return new(file, name, isNamed ? header : new(group, snapshot.Metadata, reference.Bytes, reference.Checksum, true), Parts)
             {
@@ -116,8 +120,8 @@ public sealed class SnapshotStore
     }
 
     /// <summary>
-    /// Corrects single flipped bits in the file of a complete snapshot, one for each chunk. Use it only if no other copy exists. In rare
-    /// cases, larger damage looks like one flipped bit, so the caller must check the content.
+    /// Corrects single flipped bits in the file of a complete snapshot, at most one in each checksummed chunk. Use it only if no other copy
+    /// exists. In rare cases, larger damage looks like one flipped bit, so the caller must check the content.
     /// </summary>
     /// <returns>Whether a bit was corrected.</returns>
     public bool CorrectBits(GroupId group, Snapshot snapshot)
@@ -179,12 +183,15 @@ public sealed class SnapshotStore
     internal void Completed(GroupId group, Snapshot snapshot)
     {
         var (index, term, _) = snapshot.Metadata;
-        // Another writer may have started to store the same snapshot again. That writer's entry stays until it has finished.
+        // Another writer may have started to store the same snapshot again. That writer's item in the list stays until it has finished.
         _stored.RemoveAll(s => s.Group == group && s.Index == index && s.Term == term && s.Writer is not { IsOpen: true });
         _stored.Add(new(group, index, term, IsPartial: false, snapshot));
     }
 
-    /// <summary>Reads the headers of all snapshots. Files with two damaged headers are ignored.</summary>
+    /// <summary>
+    /// Reads the headers of all snapshots. A file without a valid copy of its header is added to <c>garbage</c>, as are the files of unused
+    /// parts.
+    /// </summary>
     internal void Load(IReadOnlyList<string> names, List<string> garbage)
     {
         var parts = new Dictionary<string, IReadOnlyList<PartReference>?>(StringComparer.Ordinal);

@@ -60,7 +60,7 @@ public sealed class SnapshotWriter : IDisposable
     /// <summary>The number of stored bytes of data. A transfer continues from there.</summary>
     public long Bytes => (_chunks * LogLimits.SnapshotChunkBytes) + _filled + _table.Bytes;
 
-    /// <summary>Whether this writer owns the file.</summary>
+    /// <summary>Whether this writer still has the file open: it has not been completed, discarded or disposed.</summary>
     internal bool IsOpen => !_isDone;
 
     /// <summary>

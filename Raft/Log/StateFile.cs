@@ -3,8 +3,8 @@ using Wetware.Raft.Log.Format;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// The file with each group's hard state and first index as they were when log segments were last deleted. A group has a pair of slots, in
-/// separate sectors.
+/// The file with each group's hard state and first index as they were when log segments were last deleted. A group has a pair of slots (its
+/// two twins), in separate sectors, so that one damaged or half-written sector leaves the other copy.
 /// </summary>
 internal sealed class StateFile : IDisposable
 {
@@ -98,14 +98,16 @@ internal sealed class StateFile : IDisposable
     public void Sync() => _file.Sync();
 
     /// <summary>
-    /// Rewrites and syncs the slots that were read at the start. After a failed sync, a slot may be readable but not on disk, and a segment
-    /// may be deleted only if a durable slot says that it is unneeded. In each pair, the slot that recovery did not use is written first.
+    /// Rewrites and syncs the slots that were read when the log was opened. After a failed sync, a slot may be readable but not on disk,
+    /// and a segment may be deleted only if a durable slot says that it is unneeded. In each pair, the slot that recovery did not use is
+    /// written first.
     /// </summary>
     public void WriteAgain(List<(int Pair, StateSlot Slot)> slots)
     {
         if (slots.Count > 0)
         {
-            // An interrupted checkpoint can have left a write pending, and a power failure must not tear both slots of a pair.
+            // The previous run may have written one slot of a pair without syncing it. Sync before writing the other slot, so that a power
+            // failure cannot tear both.
             Sync();
         }
 

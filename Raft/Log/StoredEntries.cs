@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Raft.Log;
 
-/// <summary>The records of some entries of a group, which any thread can verify while the log goes on.</summary>
+/// <summary>The records of some entries of a group, which any thread can verify while the log stays in use.</summary>
 public sealed class StoredEntries
 {
     private readonly GroupId _group;
@@ -13,13 +13,13 @@ public sealed class StoredEntries
     /// <summary>The index after the last of these entries.</summary>
     public LogIndex Next { get; private set; }
 
-    /// <summary>The size of the records.</summary>
+    /// <summary>The size of the records in bytes.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Reads the records from their segments.</summary>
     /// <returns>
-    /// The last entry that fails; null if there is none. The log may have removed or moved it in the meantime, so its owner must read this
-    /// entry again before it counts as damaged.
+    /// The last entry that cannot be read or fails its checksum; null if there is none. The log may have removed or moved it in the
+    /// meantime, so the thread that owns the log must read this entry again before it counts as damaged.
     /// </returns>
     public LogIndex? FindDamaged()
     {

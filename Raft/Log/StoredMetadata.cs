@@ -1,8 +1,8 @@
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// A piece of a log's metadata, which any thread can verify while the log goes on. The open log has a copy in memory. Damage is repaired
-/// from that copy.
+/// A piece of a log's metadata: the identity file, a slot of the state file, or the record of a group's vote. Any thread can verify it
+/// while the log stays in use. The open log has a copy in memory. Damage is repaired from that copy.
 /// </summary>
 public sealed class StoredMetadata
 {
@@ -42,7 +42,9 @@ public sealed class StoredMetadata
     /// Writes the metadata again if it is damaged. A vote is durable after the next flush. Must be called on the log's thread, and not
     /// during <see cref="WriteAheadLog.RaiseFormat"/>.
     /// </summary>
-    /// <returns>False if it is intact, or if the log is replacing it.</returns>
+    /// <returns>
+    /// Whether it was written. False if it is intact, if the log is rewriting the state file anyway, or if a newer vote may have been lost.
+    /// </returns>
     /// <exception cref="DiskFullException">There is no room. The log continues.</exception>
     /// <exception cref="LogFailedException">The disk failed, and the log has stopped.</exception>
     public bool Repair()

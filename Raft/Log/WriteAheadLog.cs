@@ -63,7 +63,7 @@ public sealed class WriteAheadLog : IDisposable
     /// <summary>The result of opening the folder.</summary>
     public RecoveryReport Recovery { get; internal set; } = new();
 
-    /// <summary>The groups that have stored data or were requested.</summary>
+    /// <summary>The groups that have stored data, or for which <c>Group</c> was called.</summary>
     public IReadOnlyCollection<GroupLog> Groups => _groups.Values;
 
     /// <summary>The snapshots of the folder.</summary>
@@ -90,8 +90,8 @@ public sealed class WriteAheadLog : IDisposable
     public bool IsDamaged { get; internal set; }
 
     /// <summary>
-    /// Whether new payload files may refer to bytes in segments instead of copying them. That keeps those segments on the disk, so it stops
-    /// when free space runs low.
+    /// Whether new parts (immutable data files that snapshots share) can refer to bytes in segments instead of copying them. Such
+    /// references keep the segments on the disk, so this is false when free space runs low.
     /// </summary>
     internal bool LendsSegments => Format >= LogLimits.MapFormatMin && _tail.FreeBytes >= (long)LogLimits.LendingSegmentsMin * _sizes.Full;
 
@@ -141,8 +141,8 @@ public sealed class WriteAheadLog : IDisposable
     }
 
     /// <summary>
-    /// Raises the format number durably, so that programs that know only lower ones refuse the folder. It needs no disk space, and any one
-    /// thread can call it. A lower number changes nothing.
+    /// Raises the format number durably, so that programs that know only lower ones refuse the folder. It needs no additional disk space.
+    /// Any thread can call it, but only one at a time. A lower number changes nothing.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public void RaiseFormat(int format)
@@ -206,8 +206,8 @@ public sealed class WriteAheadLog : IDisposable
     }
 
     /// <summary>
-    /// Writes and syncs the closed batch. It uses no data that the owner changes in the meantime, so any one thread can run it. A failure
-    /// is permanent.
+    /// Writes and syncs the closed batch. It uses no data that the owning thread changes in the meantime, so another thread can run it. A
+    /// failure is permanent.
     /// </summary>
     /// <exception cref="LogFailedException">The disk failed.</exception>
     public void RunFlush() => _tail.RunFlush();
@@ -227,7 +227,7 @@ public sealed class WriteAheadLog : IDisposable
 
     /// <summary>
     /// Checks that the folder still has the files that opening the log needs. Each flush checks only the segments that it writes. Must not
-    /// be called during a flush or a reclaim.
+    /// be called during a flush, or between <c>BeginReclaim</c> and <c>EndReclaim</c> of <c>Room</c>.
     /// </summary>
     /// <exception cref="LogFailedException">One is gone, and the log has stopped.</exception>
     public void RequireFiles()

@@ -1,8 +1,8 @@
 namespace Wetware.Raft.Quorums;
 
 /// <summary>
-/// Computes majorities of voters. A joint configuration needs a majority of both the old and the new voters. An empty set of voters agrees
-/// to everything, so the same calculation works when there are no old voters.
+/// Computes majorities of voters. A joint configuration needs a majority of both the old and the new voters. An empty set of voters counts
+/// as having a majority for everything, so the same calculation works when there are no old voters.
 /// </summary>
 internal static class QuorumMath
 {

@@ -93,7 +93,10 @@ internal sealed class ConfDraft
         return Check();
     }
 
-    /// <summary>Checks a configuration from another source. Returns null, or why it is invalid.</summary>
+    /// <summary>
+    /// Checks the drafted configuration, which may also be an unchanged one from storage or from a snapshot. Returns null, or why it is
+    /// invalid.
+    /// </summary>
     public string? Check()
     {
         if (_members.Count > Limits.MembersMax)

@@ -4,7 +4,7 @@ namespace Wetware.Raft.Tracking;
 
 /// <summary>
 /// The unanswered appends to one follower, with a limit on their number and payload bytes. It limits how much a leader sends ahead to a
-/// slow member. A ring that grows only as needed.
+/// slow member. The appends are recorded in a ring buffer that grows only as needed.
 /// </summary>
 /// <param name="countMax">The maximum number of messages in flight.</param>
 /// <param name="bytesMax">The limit on payload bytes in flight. Once it is reached, no further message is sent.</param>

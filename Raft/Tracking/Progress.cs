@@ -37,7 +37,9 @@ internal sealed class Progress(NodeId id, int inflightMessagesMax, ulong infligh
     /// <summary>Whether the member receives entries without voting.</summary>
     public bool IsLearner { get; set; }
 
-    /// <summary>Whether the member votes but receives no payloads.</summary>
+    /// <summary>
+    /// Whether the member is a witness: it votes and stores the terms of entries, but receives no commands and never leads.
+    /// </summary>
     public bool IsWitness { get; set; }
 
     /// <summary>Whether the member votes in the current configuration, or among the new voters of a joint configuration.</summary>
@@ -102,7 +104,9 @@ internal sealed class Progress(NodeId id, int inflightMessagesMax, ulong infligh
         SentCommit = index;
     }
 
-    /// <summary>Called when the snapshot was not installed. The next probe starts before it.</summary>
+    /// <summary>
+    /// Called when sending the snapshot has failed. The next append then starts after the match index, not after the snapshot.
+    /// </summary>
     public void ForgetSnapshot() => PendingSnapshot = default;
 
     /// <summary>Records that an append with this many entries and payload bytes was sent from <see cref="Next"/> on.</summary>

@@ -12,11 +12,14 @@ internal static class DeletedFile
     public const long LargeBytes = 4 << 20;
 
     /// <summary>
-    /// One truncation step frees this many times the bytes of one throttled write, because freeing is about that much faster than writing.
+    /// One truncation step frees this many times the bytes that background work may write between two pauses, because freeing is about that
+    /// much faster than writing.
     /// </summary>
     private const int WritesPerStep = 4;
 
-    /// <summary>The minimum size of a file whose close can take longer than a heartbeat, and so gets its own thread.</summary>
+    /// <summary>
+    /// The minimum size of a file whose close can take longer than a Raft heartbeat interval. Such a file is closed on a thread of its own.
+    /// </summary>
     private const long SlowBytes = 32 << 20;
 
     public static void Close(SafeFileHandle file, DiskThrottle? throttle)

@@ -17,7 +17,9 @@ internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle?
 
     public long Length => RandomAccess.GetLength(handle);
 
-    /// <summary>Converts a denied access to an <see cref="IOException"/>, so that the log handles it like any other disk failure.</summary>
+    /// <summary>
+    /// Converts an access-denied error to an <see cref="IOException"/>, so that the log handles it like any other disk failure.
+    /// </summary>
     public static IOException Denied(string path, UnauthorizedAccessException failure) =>
         new($"{path}: permission denied; the user that runs this node must be able to write there", failure);
 

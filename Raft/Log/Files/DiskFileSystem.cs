@@ -3,7 +3,7 @@ using Wetware.Core.Files;
 
 namespace Wetware.Raft.Log.Files;
 
-/// <summary>A folder on a real disk. Only the current user can read its files (mode 0600).</summary>
+/// <summary>A folder on a real disk. On Unix, only the current user can read the files that it creates (mode 0600).</summary>
 public sealed class DiskFileSystem : IFileSystem
 {
     /// <summary>The free space below which deleted files are freed at once instead of in the background.</summary>
@@ -83,8 +83,8 @@ public sealed class DiskFileSystem : IFileSystem
             );
             return new DiskFile(Own(file), PathOf(name), _throttle);
         }
-        // A preallocation that does not fit is the only failure here to which .NET gives no error code. The free space alone is no proof,
-        // because another thread may have deleted a file since.
+        // A preallocation that does not fit is the only failure here to which .NET gives no error code. Checking the free space alone could
+        // miss a full disk, because another thread may have deleted a file since the failure.
         catch (IOException failure) when (DiskSync.IsFull(failure) || failure.HResult == NoErrorCode || FreeBytes < bytes)
         {
             throw new DiskFullException($"no room for {name} ({bytes} bytes) in {_folder}", failure);
@@ -129,7 +129,9 @@ public sealed class DiskFileSystem : IFileSystem
     /// <inheritdoc/>
     public IBackgroundWork Start(Action work) => new DiskWork(work);
 
-    /// <summary>Opens a file that is about to be deleted, so that <see cref="DiskFile.Dispose"/> frees it in the background.</summary>
+    /// <summary>
+    /// Opens a large file that is about to be deleted, so that <see cref="DiskFile.Dispose"/> frees it in the background.
+    /// </summary>
     private IFile? HoldIfLarge(string path)
     {
         try

@@ -17,7 +17,7 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
     /// <summary>The number of syncs in one window at which the log counts as busy.</summary>
     private const int BusySyncs = 4;
 
-    /// <summary>How many times the log's byte rate each background writer may reach, so that it keeps up with the log.</summary>
+    /// <summary>Each background writer may write this many times as fast as the log does, so that it keeps up with the log.</summary>
     private const int Headroom = 4;
 
     private const int PauseMilliseconds = 2;
@@ -44,7 +44,8 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
                     return null;
                 }
 
-                // A step is at least two average batches. A log with large batches has slow syncs anyway, so it hardly notices.
+                // A step is at least twice the log's average write. A log with large writes has slow syncs anyway, so a large step hardly
+                // delays them.
                 var step = Math.Max(bytes * Headroom * PauseMilliseconds / WindowMilliseconds, 2 * bytes / syncs);
                 return (int)((step / StepBytesMin) + 1) * StepBytesMin;
             }

@@ -10,10 +10,11 @@ namespace Wetware.Raft.Log.Files;
 /// are extents (byte ranges) of one log segment. The map holds the remaining bytes, and says where the extents go between them.
 /// </summary>
 /// <remarks>
-/// The file has two equal halves of whole sectors, so that one damaged sector loses nothing. A half has a checksum and the length of its
-/// pieces in 4 little-endian bytes each, the pieces, and zeros. A piece has three varints and some bytes: the number of those bytes, the
-/// length of the extent that follows them, and its distance from the end of the extent before. If "abc" is at offset 100 of the segment
-/// and "de" at 110, the part "1abc2de3" has the pieces (1, 3, 100, "1"), (1, 2, 7, "2") and (1, 0, 0, "3").
+/// The file has two identical halves of whole sectors, so that one damaged sector loses nothing. A half has a checksum and the length of
+/// its pieces in 4 little-endian bytes each, the pieces, and zeros. A piece has three varints, followed by literal bytes of the part. The
+/// varints are the number of literal bytes, the length of the extent that follows them in the part, and that extent's distance in the
+/// segment from the end of the previous extent. If "abc" is at offset 100 of the segment and "de" at 110, the part "1abc2de3" has the
+/// pieces (1, 3, 100, "1"), (1, 2, 7, "2") and (1, 0, 0, "3").
 /// </remarks>
 internal static class ExtentMap
 {
@@ -121,7 +122,9 @@ internal static class ExtentMap
         return isIntact ? half.Slice(HeaderBytes, (int)length) : default;
     }
 
-    /// <summary>Copies the bytes of the pieces into a range of the part, and lists the extents that fill the rest of that range.</summary>
+    /// <summary>
+    /// Copies the literal bytes of the pieces into a range of the part, and lists the extents that fill the rest of that range.
+    /// </summary>
     /// <returns>Whether the pieces cover the whole range.</returns>
     private static bool TryCopyOwn(ReadOnlySpan<byte> pieces, int position, Span<byte> destination, List<LogExtent> extents)
     {

@@ -68,8 +68,8 @@ internal sealed unsafe partial class FileLink
     }
 
     /// <summary>
-    /// Returns the inode number of a file; zero on failure. It asks for no timestamps, because Linux would then update the inode at the
-    /// next write.
+    /// Returns the inode number of a file; zero on failure. It asks for no timestamps, because reading them would make Linux update the
+    /// inode at the next write.
     /// </summary>
     private static ulong InodeOf(int descriptor, ReadOnlySpan<byte> path, int flags)
     {

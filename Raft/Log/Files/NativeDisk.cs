@@ -21,8 +21,8 @@ internal static partial class NativeDisk
     public static bool IsUnreadable(IOException failure) => failure.HResult is 5 or unchecked((int)0x80070017);
 
     /// <summary>
-    /// Opens a file a second time, so that writes bypass the kernel's cache and copy nothing. If it <paramref name="syncs"/>, the writes
-    /// are on disk when they return, with one call instead of two. Returns null if the system or the file system does not support it.
+    /// Opens a file a second time, so that writes bypass the kernel's cache and copy nothing. If <paramref name="syncs"/> is true, a write
+    /// is on disk when it returns, so no separate sync call is needed. Returns null if the system or the file system does not support it.
     /// </summary>
     public static SafeFileHandle? TryOpenDirect(SafeFileHandle file, bool syncs)
     {

@@ -4,13 +4,14 @@ namespace Wetware.Raft.Log.Files;
 
 /// <summary>
 /// The files of the parts, which are immutable pieces of stored data that state machines and snapshots share. A part has either a file with
-/// its bytes, or an <see cref="ExtentMap"/> into a segment of the log, so that its payloads are written only once. Its users see no
-/// difference. Safe for concurrent use.
+/// its bytes, or an <see cref="ExtentMap"/> into a segment of the log, so that its payloads are written only once. Code that reads a part
+/// sees no difference. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Parts 7 and 8 lie in segment 3. After a snapshot, the log frees that segment: it renames 3.log to 3.retained. Consumers finish part 7,
-/// and 7-3.map is deleted. Part 8 then has 3.retained to itself, so its bytes are copied to 8.part, and 8-3.map and 3.retained are deleted.
-/// A crash can leave 3.log, or both files of part 8. A start completes these steps. Snapshots name only part 8, and never change.
+/// Parts 7 and 8 lie in segment 3. After a snapshot, the log frees that segment: it renames 3.log to 3.retained. Queue consumers finish the
+/// messages in part 7, so its map, 7-3.map, is deleted. Part 8 then has 3.retained to itself, so its bytes are copied to 8.part, and
+/// 8-3.map and 3.retained are deleted. A crash can leave 3.log, or both files of part 8. Opening the log completes these steps. Snapshots
+/// refer to a part only by its number, so they need not change.
 /// </remarks>
 internal sealed class PartFiles(IFileSystem files)
 {
@@ -18,7 +19,7 @@ internal sealed class PartFiles(IFileSystem files)
     private readonly Lock _names = new();
     private bool _isClosed;
 
-    // The segments to which maps referred at the start, but which had no file. Only Load changes this set.
+    // The segments to which maps referred when the log was opened, but which had no file. Only Load changes this set.
     private readonly HashSet<ulong> _missing = [];
 
     public SegmentUses Segments { get; } = new();
@@ -38,7 +39,7 @@ internal sealed class PartFiles(IFileSystem files)
         return numbers;
     }
 
-    /// <summary>Registers the maps and retained segments that a start finds in the folder.</summary>
+    /// <summary>Registers the maps and retained segments that are in the folder when the log is opened.</summary>
     /// <param name="names">All files.</param>
     /// <param name="used">The parts that snapshots may need, by their numbers.</param>
     /// <returns>The files that can be deleted.</returns>
@@ -158,7 +159,7 @@ internal sealed class PartFiles(IFileSystem files)
     /// <param name="part">Its number.</param>
     /// <param name="position">The start of the range.</param>
     /// <param name="destination">Receives the range.</param>
-    /// <param name="fromDisk">Whether the system's cache must not answer.</param>
+    /// <param name="fromDisk">Whether to evict the files from the operating system's cache first, so that the read checks the disk.</param>
     /// <exception cref="IOException">A file is missing or cannot be read.</exception>
     public PartRead Read(ulong part, long position, Span<byte> destination, bool fromDisk = false)
     {
@@ -193,12 +194,12 @@ internal sealed class PartFiles(IFileSystem files)
     public bool TryReadCached(ulong part, long position, Span<byte> destination) =>
         Segments.Find(part).Segment == 0 && files.TryReadCached(FileNames.Part(part), position, destination);
 
-    /// <summary>Names the files of a part in a message.</summary>
+    /// <summary>Returns the file names of a part, for an error message.</summary>
     public string Describe(ulong part) =>
         Segments.Find(part) switch
         {
             { Segment: 0 } => FileNames.Part(part),
-            // The log does not open without one of its own segments, so a missing one was retained.
+            // Opening the log fails if one of its own segments is missing. So a segment that is missing here must have been a retained one.
             var place when _missing.Contains(place.Segment) => FileNames.Retained(place.Segment),
             var place => $"{NameOf(place)} or {FileNames.Map(part, place.Segment)}",
         };
@@ -237,7 +238,7 @@ internal sealed class PartFiles(IFileSystem files)
         place.IsRetained ? FileNames.Retained(place.Segment) : FileNames.Segment(place.Segment);
 
     /// <summary>
-    /// Whether a part's bytes have moved to another file. It takes the lock of renames, so it never sees a half-finished move.
+    /// Whether a part's bytes have moved to another file. It takes the lock that renames hold, so it never sees a half-finished move.
     /// </summary>
     private bool HasMoved(ulong part, (ulong Segment, bool IsRetained) from)
     {

@@ -4,7 +4,7 @@ namespace Wetware.Raft.Log.Files;
 
 /// <summary>
 /// The parts in a log's folder: files that never change, and that state machines and their snapshots share. A file is deleted in the
-/// background when its last user has released it. A start deletes those to which no snapshot refers. Safe for concurrent use.
+/// background when its last user has released it. Opening the log deletes the parts to which no snapshot refers. Safe for concurrent use.
 /// </summary>
 public sealed class PartStore
 {
@@ -31,12 +31,14 @@ public sealed class PartStore
     }
 
     /// <summary>
-    /// Called on any thread with the reason, when a part or a snapshot turns out to be damaged. If it is set, damage also sets
-    /// <see cref="IsSuspect"/> for the next start.
+    /// Called on any thread with the reason, when a part or a snapshot turns out to be damaged. If this callback is set, damage also
+    /// creates a marker file, so that <see cref="IsSuspect"/> is true when the log is next opened.
     /// </summary>
     public Action<string>? Damaged { get; set; }
 
-    /// <summary>Whether a part was missing at the start, or an earlier run has found damage. Then snapshots should be verified.</summary>
+    /// <summary>
+    /// Whether a part was missing when the log was opened, or an earlier run has found damage. Then snapshots should be verified.
+    /// </summary>
     public bool IsSuspect { get; private set; }
 
     /// <summary>
@@ -69,7 +71,8 @@ public sealed class PartStore
     public IStoredBytes Write(ReadOnlySpan<byte> bytes) => Write(bytes, logged: []);
 
     /// <summary>
-    /// Writes and syncs a new part. Its ranges in <c>logged</c> are in the log already, and may be referred to instead of copied.
+    /// Writes and syncs a new part. The ranges in <c>logged</c> are already stored in log segments, so the part can refer to those bytes
+    /// instead of copying them.
     /// </summary>
     internal IStoredBytes Write(ReadOnlySpan<byte> bytes, ReadOnlySpan<LogExtent> logged)
     {
@@ -148,7 +151,7 @@ public sealed class PartStore
         }
     }
 
-    /// <summary>Registers the parts that a start finds in the folder, and which snapshots refer to them.</summary>
+    /// <summary>Registers the parts that are in the folder when the log is opened, and which snapshots refer to them.</summary>
     /// <param name="names">All files.</param>
     /// <param name="snapshots">The parts of each snapshot; null for a snapshot whose list of parts is damaged.</param>
     /// <returns>The files that can be deleted.</returns>
@@ -336,7 +339,8 @@ public sealed class PartStore
     }
 
     /// <summary>
-    /// Records that a part or a snapshot is damaged. If <see cref="Damaged"/> is set, it also marks the folder as suspect and calls that.
+    /// Records that a part or a snapshot is damaged. If <see cref="Damaged"/> is set, it also creates the marker file behind
+    /// <c>IsSuspect</c>, and calls that callback.
     /// </summary>
     internal void Report(string name, string reason)
     {
@@ -372,7 +376,8 @@ public sealed class PartStore
 
     /// <summary>
     /// Frees a mostly unused log segment that is kept only because some parts have their bytes in it. Each of those parts is copied to a
-    /// file of its own, in the background. So one unconsumed message does not keep a whole segment on the disk. Call it once a second.
+    /// file of its own, in the background. So one unconsumed message does not keep a whole segment on the disk. Call this method once a
+    /// second.
     /// </summary>
     /// <param name="isUrgent">Whether the disk is short of room.</param>
     /// <param name="prepare">Called with the number of bytes that will be copied, before the copying begins.</param>
@@ -508,7 +513,8 @@ public sealed class PartStore
 
         public void Read(long position, Span<byte> destination)
         {
-            // A prefetch can run while the owner releases the part. The hold keeps the file, whose deletion would look like damage.
+            // A prefetch can run while the owner releases the part. This extra reference keeps the file during the read, because a missing
+            // file would be reported as damage.
             store.Hold([reference]);
             try
             {

@@ -10,8 +10,9 @@ namespace Wetware.Raft.Log.Files;
 internal sealed class SegmentUses
 {
     /// <summary>
-    /// A sparse (less than half used) segment is emptied after this many calls of <see cref="Look"/>, about one a second, in which none of
-    /// its parts was deleted. Until then, queue consumers may finish the messages in its parts, which saves the copy.
+    /// A retained segment is sparse if its parts use less than half of it. It is emptied (its parts are copied to files of their own) after
+    /// this many calls of <see cref="Look"/>, about one a second, in which none of its parts was deleted. During that wait, queue consumers
+    /// may finish the messages in its parts, which saves the copy.
     /// </summary>
     private const int QuietLooks = 10;
 
@@ -28,7 +29,9 @@ internal sealed class SegmentUses
     private readonly Dictionary<ulong, Use> _uses = [];
     private ulong _firstOpen;
 
-    /// <summary>Adds a part to a segment of the log. Returns false if the log has begun to free that segment.</summary>
+    /// <summary>
+    /// Records that a part has its bytes in a segment of the log. Returns false if the log has begun to free that segment.
+    /// </summary>
     public bool TryAdd(PartReference part, ulong segment)
     {
         lock (_gate)
@@ -146,7 +149,7 @@ internal sealed class SegmentUses
         public long FileBytes { get; set; }
 
         /// <summary>
-        /// Calls of <see cref="Look"/> since the segment became sparse or lost a part; negative while a retry is delayed.
+        /// Calls of <see cref="Look"/> since the segment became sparse or one of its parts was deleted; negative while a retry is delayed.
         /// </summary>
         public int Looks { get; set; }
     }

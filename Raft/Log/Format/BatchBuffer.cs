@@ -74,7 +74,9 @@ internal sealed class BatchBuffer(int sectorBytes)
         return at;
     }
 
-    /// <summary>Ends the open batch. Adds the end record, padding, the frame with copies of all headers, and padding.</summary>
+    /// <summary>
+    /// Ends the open batch. Adds the end record, padding, the frame (a trailer with copies of the record headers), and padding.
+    /// </summary>
     /// <returns>The offset in the segment where the next batch can start.</returns>
     public int Seal()
     {

@@ -12,8 +12,8 @@ internal static class BatchLayout
     public static int Align(int bytes, int sectorBytes) => (bytes + sectorBytes - 1) & -sectorBytes;
 
     /// <summary>
-    /// The size of a whole batch of <paramref name="count"/> records that take <paramref name="recordBytes"/>, where those two figures
-    /// leave out the end record.
+    /// The size of a whole batch of <paramref name="count"/> records that take <paramref name="recordBytes"/>, in bytes. Neither argument
+    /// includes the end record that closes each batch, but the result does.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static long Total(long recordBytes, int count, int sectorBytes)

@@ -4,8 +4,8 @@ namespace Wetware.Raft.Log.Format;
 internal interface IRecordSink
 {
     /// <summary>Called for each record of batch <paramref name="sequence"/>.</summary>
-    /// <param name="sequence">The batch.</param>
-    /// <param name="header">Its header, from the record or from its copy. It is valid in both cases.</param>
+    /// <param name="sequence">The number of the batch (one write to the log) that contains the record.</param>
+    /// <param name="header">The record's header. If the record is damaged, it is the intact copy from the end of the batch.</param>
     /// <param name="offset">The offset of the record in the segment.</param>
     /// <param name="payload">The payload; empty if it is damaged.</param>
     /// <param name="isIntact">Whether the record is undamaged on disk.</param>

@@ -28,10 +28,10 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
 
     public int Format { get; init; } = Version;
 
-    /// <summary>Overwrites one copy after the other. This needs no disk space, and one copy is intact at any moment.</summary>
+    /// <summary>Overwrites one copy after the other. This needs no additional disk space, and one copy is intact at any moment.</summary>
     /// <param name="file">The file.</param>
     /// <param name="isRepair">
-    /// Whether a copy that is already correct is skipped. It may be the only intact one, and a write could tear it.
+    /// True skips a copy that is already correct. That copy may be the only intact one, and a write could tear it.
     /// </param>
     public void Rewrite(IFile file, bool isRepair)
     {

@@ -7,8 +7,8 @@ namespace Wetware.Raft.Log.Format;
 /// an ordinary record header.
 /// </summary>
 /// <param name="Previous">The number of the previous segment; zero if there is none.</param>
-/// <param name="PreviousEnd">The end of the previous segment in bytes.</param>
-/// <param name="LastBatch">The number of the last batch before this segment.</param>
+/// <param name="PreviousEnd">The byte offset at which the valid data of the previous segment ends.</param>
+/// <param name="LastBatch">The number of the last batch (one write to the log) before this segment.</param>
 internal readonly record struct LinkRecord(ulong Previous, ulong PreviousEnd, ulong LastBatch)
 {
     public static LinkRecord Of(in RecordHeader header)

@@ -18,7 +18,7 @@ internal sealed class PartTable
 
     public IReadOnlyList<PartReference> Parts => _parts;
 
-    /// <summary>Bytes of all parts.</summary>
+    /// <summary>The total size of all parts in bytes.</summary>
     public long Bytes { get; private set; }
 
     private long End => _parts.Count == 0 ? 0 : _positions[^1] + _parts[^1].Bytes;

@@ -13,8 +13,8 @@ internal enum RecordFlags : ushort
     Restates = 1,
 
     /// <summary>
-    /// The record replaces a lost entry. Later entries still count as acknowledged, but their stored content is invalid, because it may not
-    /// follow this entry.
+    /// The record replaces an entry whose term was lost to damage. Later entries still count as acknowledged, but are marked as lost too,
+    /// because they might come from another leader's log than this entry.
     /// </summary>
     Refills = 2,
 }

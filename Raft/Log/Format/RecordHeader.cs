@@ -7,8 +7,8 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>
 /// The fixed part of a record, with the same layout in memory and on disk. The payload follows, padded with zeros to 8 bytes. The
 /// little-endian fields and their sizes in bytes: checksum 4, length 4, type 1, entry type 1, flags 2, batch 4, group 8, term 8, index 8,
-/// extra 8. The checksum covers everything after it and starts from the segment's salt, so that bytes of another segment or an earlier use
-/// of the file never match.
+/// extra 8. The checksum covers everything after it and starts from the segment's salt (a seed that differs between segments), so that
+/// bytes of another segment or an earlier use of the file never match.
 /// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1, Size = Bytes)]
 internal readonly record struct RecordHeader
@@ -55,7 +55,8 @@ internal readonly record struct RecordHeader
     public static int Padded(int length) => Bytes + ((length + 7) & ~7);
 
     /// <summary>
-    /// The space that a record with a payload of <c>length</c> bytes takes in its batch, including the copy of its header at the end.
+    /// The space that a record with a payload of <c>length</c> bytes takes in its batch, including the copy of its header at the end of the
+    /// batch.
     /// </summary>
     public static int Occupied(int length) => Padded(length) + Bytes;
 

@@ -1,6 +1,6 @@
 namespace Wetware.Raft.Log.Format;
 
-/// <summary>The kinds of records in a segment.</summary>
+/// <summary>The kinds of records in a log segment. Term, Index and Extra below are fields of the record's header.</summary>
 internal enum RecordType : byte
 {
     /// <summary>Unwritten space.</summary>

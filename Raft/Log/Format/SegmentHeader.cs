@@ -5,10 +5,10 @@ namespace Wetware.Raft.Log.Format;
 
 /// <summary>
 /// The first sector of a segment, synced before the segment is used. The little-endian fields and their sizes in bytes: magic 8, checksum
-/// 4, version 4, number 8, incarnation 8. The checksum covers everything after it. In a segment below the full size, its size (4 bytes) and
-/// a checksum of the size (4 bytes) follow. Full-size segments have zeros there. From <see cref="SealFormatMin"/> on, an 8-byte seal
-/// follows once a later segment has a batch on disk. The seal marks the segment as not being the last one. The incarnation is a random
-/// number that identifies the data folder.
+/// 4, version 4, number 8, incarnation 8. The checksum covers everything after it. In a segment that is smaller than the folder's standard
+/// (full) segment size, its size (4 bytes) and a checksum of the size (4 bytes) follow. Full-size segments have zeros there. From
+/// <see cref="SealFormatMin"/> on, an 8-byte seal follows once a later segment has a batch on disk. The seal marks the segment as not being
+/// the last one. The incarnation is a random number that identifies the data folder.
 /// </summary>
 internal static class SegmentHeader
 {
@@ -18,7 +18,7 @@ internal static class SegmentHeader
     /// <summary>The length of the header including the segment's size and the checksum of that size.</summary>
     public const int SizedBytes = Bytes + 8;
 
-    /// <summary>The first format of a folder in which segments are sealed.</summary>
+    /// <summary>The lowest format number of a data folder in which segments are sealed.</summary>
     public const int SealFormatMin = 5;
 
     private const ulong Magic = 0x474f_4c54_4657_5757;
@@ -42,8 +42,8 @@ internal static class SegmentHeader
     }
 
     /// <summary>
-    /// Marks a segment as not being the last one. Links only lead backwards, so without this seal, a start could not notice that the newest
-    /// segment is missing. It needs no sync: a log without the seal is still complete.
+    /// Marks a segment as not being the last one. Each segment names only its predecessor, so without this seal, opening the log could not
+    /// notice that the newest segment is missing. It needs no sync: a log without the seal is still complete.
     /// </summary>
     public static void Seal(IFile file) => file.WriteAt(SealBytes, SizedBytes);
 
@@ -58,8 +58,8 @@ internal static class SegmentHeader
         : null;
 
     /// <summary>
-    /// Checks a segment's header. A damaged one is ignored, because its content is known from other places. An undamaged one with another
-    /// version or folder is an error.
+    /// Checks a segment's header. A damaged one is ignored, because the file name and the folder's identity file have the same facts. An
+    /// undamaged one with another version or folder is an error.
     /// </summary>
     /// <exception cref="LogVersionException">Another format.</exception>
     /// <exception cref="LogFormatException">The segment belongs to another folder, or was written under another name.</exception>

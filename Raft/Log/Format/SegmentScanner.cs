@@ -37,7 +37,7 @@ internal ref struct SegmentScanner
     private ulong _lostBatches;
 
     /// <summary>Prepares a scan.</summary>
-    /// <param name="segment">All bytes of the segment, up to the end that the next segment states.</param>
+    /// <param name="segment">The bytes of the segment, up to the end offset that the next segment has recorded for it, if any.</param>
     /// <param name="number">The segment's number.</param>
     /// <param name="salt">The start value of the segment's checksums.</param>
     /// <param name="sectorBytes">The sector size of the folder.</param>
@@ -256,21 +256,26 @@ internal ref struct SegmentScanner
         return Damage.Repairable;
     }
 
-    /// <summary>Checks whether the bytes after the log's last frame are a torn write, or the place of a misdirected write.</summary>
+    /// <summary>
+    /// Checks whether the bytes after the log's last frame are a torn write, or the place where an acknowledged batch is missing because
+    /// the disk wrote it elsewhere.
+    /// </summary>
     private void InspectEndOfLog()
     {
         _tornBytes = FindMisplacedFrame(out var stray) ? 0 : CountWrittenBytes();
         if (stray > 0)
         {
-            // Opening the log normally rewrites the last batch, in case it is not on disk. Skip that here: the misplaced later batch proves
-            // that it is on disk. Also, a copy written after the lost batches would look newer than them, and hide the loss.
+            // Opening the log normally rewrites the last batch, in case it is not on disk. A size of zero prevents that: the misplaced
+            // later batch proves that the last readable batch is on disk. Also, a copy written after the lost batches would look newer than
+            // them, and hide the loss.
             _lastRecordBytes = 0;
             ReportLostBatches(stray + 1);
         }
     }
 
     /// <summary>
-    /// Finds the next valid frame at or after <paramref name="from"/> whose position is right and whose number is not too old.
+    /// Finds the next valid frame at or after <paramref name="from"/> that lies where its own header says, and whose batch number is at
+    /// least the expected one.
     /// </summary>
     private readonly bool FindFrame(int from, out FrameHeader frame, out int at)
     {

@@ -4,8 +4,8 @@ using Wetware.Core;
 namespace Wetware.Raft.Log.Format;
 
 /// <summary>
-/// A chunk of a snapshot's data in its file: a 4-byte checksum, a 4-byte length, and the data. The checksum starts from the chunk's number
-/// and covers everything after it.
+/// A chunk of a snapshot's data in its file: a 4-byte checksum, a 4-byte length, and the data. The checksum is seeded with the chunk's
+/// number, and covers the length and the data.
 /// </summary>
 internal static class SnapshotChunk
 {

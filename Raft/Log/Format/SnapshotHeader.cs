@@ -7,9 +7,9 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>
 /// The start of a snapshot's file, written twice, so that one damaged sector does not destroy the configuration. The little-endian fields
 /// and their sizes in bytes: magic 8, checksum 4, version 4, group 8, index 8, term 8, data bytes 8, data checksum 4, is complete 1, auto
-/// leave 1, five counts of 2, then the nodes of each role, 8 each. The checksum covers everything after it, to the end of the copy. The
-/// copy ends with the total size of the parts 8, and their number 4. Parts are immutable files that hold ranges of the data and that
-/// snapshots share.
+/// leave 1, five member counts of 2 each (voters, outgoing voters, learners, next learners, witnesses), then the node ids in that order, 8
+/// each. The checksum covers everything after it, to the end of the copy. The copy ends with the total size of the parts 8, and their
+/// number 4. Parts are immutable files that hold ranges of the data and that snapshots share.
 /// </summary>
 internal readonly record struct SnapshotHeader(GroupId Group, SnapshotMetadata Metadata, long DataBytes, uint DataChecksum, bool IsComplete)
 {

@@ -7,9 +7,9 @@ namespace Wetware.Raft.Log.Format;
 /// A group's hard state and first index, saved so that the log segments that recorded them can be deleted. Each group has a pair of slots
 /// in the state file, each in its own sector. One is synced before the other is written, so that an interrupted write leaves the older
 /// slot, and a damaged sector leaves the other copy. The little-endian fields and their sizes in bytes: magic 8, checksum 4, flags 4, group
-/// 8, sequence 8, batch 8, oldest segment 8, term 8, vote 8, commit 8, offset 8, offset term 8, and, if a flag says so, the last lost entry
-/// 8 and the term of its report 8. The checksum covers everything after it and starts from the folder's incarnation, a random number that
-/// identifies the folder.
+/// 8, sequence 8, batch 8, oldest segment 8, term 8, vote 8, commit 8, offset (the index before the first entry) 8, the term at the offset
+/// 8, and, if a flag says so, the last index that the member acknowledged and lost 8, and the term of the leader that reported that loss 8.
+/// The checksum covers everything after it and starts from the folder's incarnation, a random number that identifies the folder.
 /// </summary>
 internal readonly record struct StateSlot
 {
@@ -29,7 +29,7 @@ internal readonly record struct StateSlot
     /// <summary>The number of the last log batch (one write and sync) whose changes the slot includes.</summary>
     public ulong Batch { get; init; }
 
-    /// <summary>The oldest segment that must exist.</summary>
+    /// <summary>The number of the oldest log segment that recovery needs. Lower ones may have been deleted.</summary>
     public ulong OldestSegment { get; init; }
 
     public HardState HardState { get; init; }
