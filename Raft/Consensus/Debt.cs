@@ -36,7 +36,10 @@ internal sealed class Debt
     /// </remarks>
     public bool IsHeldBy(LogIndex last, Term lastTerm) => !IsOwed || lastTerm > ClaimedIn || (lastTerm == ClaimedIn && last >= UpTo);
 
-    /// <summary>Records the report of a term's leader that this node once acknowledged the entries up to an index.</summary>
+    /// <summary>
+    /// Records the report of a term's leader that this node once acknowledged the entries up to an index. The report of a later leader
+    /// replaces an earlier one, even if its index is lower, because a log that satisfies it has all committed entries of earlier terms.
+    /// </summary>
     public void Claim(LogIndex index, Term term)
     {
         if (index > UpTo || term > ClaimedIn)
@@ -45,19 +48,21 @@ internal sealed class Debt
         }
     }
 
-    /// <summary>
-    /// Clears the debt if the log agrees with the leader's up to <see cref="UpTo"/>, or up to an entry of a later term than the report.
-    /// </summary>
+    /// <summary>Clears the debt if the part of this log that agrees with the leader's satisfies <see cref="IsHeldBy"/>.</summary>
     /// <remarks>
-    /// The second case covers lost entries that were never committed. Node 2 owes index 10 of term 2, but only 8 was committed. The leader
-    /// of term 3 has replaced 9 and 10 by its own entry 9, and the group is idle. Node 2 would wait for an index 10 in vain. Every
-    /// committed entry of term 2 precedes the first entry of term 3, so node 2 has them all once it has entry 9.
+    /// An entry of a later term is enough, because lost entries may never have been committed. Node 2 owes index 10 of term 2, but only 8
+    /// was committed. The leader of term 3 has replaced 9 and 10 by its own entry 9, and the group is idle. Node 2 would wait for an index
+    /// 10 in vain. Every committed entry of term 2 precedes the first entry of term 3, so node 2 has them all once it has entry 9.
+    /// Reaching the index with an entry of an earlier term is not enough:
+    /// 1. Node 2 owes index 10 of term 2, which is committed. The leader of term 3 resends entry 8, and node 2 acknowledges it.
+    /// 2. Node 2 loses entry 8 again. That leader knows only of 8, so the debt becomes index 8 of term 3.
+    /// 3. If entry 8 cleared this debt, node 2 could elect a node that lacks 9 and 10. So it waits for the leader's own entry 11.
     /// </remarks>
     /// <param name="index">The last index at which the logs are known to agree.</param>
     /// <param name="made">The term of the entry there.</param>
     public void Pay(LogIndex index, Term made)
     {
-        if (index >= UpTo || made > ClaimedIn)
+        if (IsHeldBy(index, made))
         {
             (UpTo, ClaimedIn) = (default, default);
         }

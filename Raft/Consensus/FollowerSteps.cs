@@ -51,11 +51,8 @@ internal static class FollowerSteps
             return StepResult.Forked;
         }
 
-        // The debt is the last index that this node acknowledged and then lost. A leader's report of a lower acknowledged index must not
-        // replace the debt. Say node 2 has lost the entries up to 10 of term 2. The leader of term 3 has resent 8, and now reports 8 as
-        // acknowledged. If 8 replaced the debt, this append would clear the debt, and 9 and 10 would still be missing.
-        var isWithinDebt = message.AcknowledgedUpTo < core.Debt.UpTo && message.AcknowledgedUpTo <= log.LastIndex;
-        if (message.AcknowledgedUpTo > log.Committed && !isWithinDebt)
+        // The leader reports entries that this node has acknowledged and may have lost. The node owes them until an append confirms them.
+        if (message.AcknowledgedUpTo > log.Committed)
         {
             core.Debt.Claim(message.AcknowledgedUpTo, message.Term);
         }

@@ -7,6 +7,8 @@
  *   DAMAGES          how many entries can be damaged, on any members
  *   ROLLBACKS        1 if member OLD can start from an older copy of its disk
  *   WIPES            1 if a member can lose its whole disk
+ *   POWER_LOSSES     1 if member OLD can lose power while its vote for itself is not yet on disk
+ *   IN_DEBT          1 to start after an earlier rollback, which OLD has not repaired yet
  *   COMMITS          1 to follow the commit index of each member
  *   WITHOUT          a rule to remove
  *   ALLOW            the assumptions to drop
@@ -28,6 +30,9 @@
 #define FORK_IS_REFUSED         11 /* A follower ignores a leader that contradicts its committed entries. */
 #define ROLL_CALL_NEEDS_TERM    12 /* Only an entry of the leader's term ends the roll call. */
 #define ANSWER_HAS_DEBT         13 /* A member answers a roll call with the entries that it has lost. */
+#define ROLL_CALL_WAITS         14 /* The roll call waits for all answers, until it times out. */
+#define DEBT_NEEDS_TERM         15 /* Only an entry of the reporting leader's term, or of a later one, ends a reported debt. */
+#define OWN_VOTE_IS_DURABLE     16 /* A candidate leads only once its own vote is on disk. */
 #define rule(which) (WITHOUT != which)
 
 /* Assumptions about a rollback, named by what they exclude */
@@ -48,7 +53,7 @@
 /* A vote or the history names only OLD, which can ask twice in a term. So the others can change places. */
 #define OTHER  1
 #define NOBODY 2
-#define name(m) (ROLLBACKS && m == OLD -> OLD : OTHER)
+#define name(m) ((ROLLBACKS || POWER_LOSSES) && m == OLD -> OLD : OTHER)
 
 mtype = { FOLLOWER, CANDIDATE, LEADER, GONE }
 
@@ -56,6 +61,10 @@ mtype = { FOLLOWER, CANDIDATE, LEADER, GONE }
 #define INTACT  0
 #define HEADER  1 /* its index and term */
 #define NOTHING 2
+
+/* How a member has learned of a debt. It can have one of each kind. */
+#define DAMAGED  0 /* It has found damaged entries. */
+#define REPORTED 1 /* A leader has told it what it once acknowledged. */
 
 typedef Disk {
     byte term;
@@ -65,8 +74,8 @@ typedef Disk {
     byte stored;    /* the last index, with damaged entries */
     byte last;      /* the last index before the first damaged entry: the log that Raft sees */
     byte commit;
-    byte debtTerm;  /* the member's term when it noticed the loss */
-    byte debtIndex  /* the last lost index; 0 without a debt */
+    byte debtTerm[2]; /* the member's term when it noticed the loss */
+    byte debtIndex[2] /* the last lost index; 0 without a debt */
 }
 
 Disk disk[MEMBERS];
@@ -87,6 +96,8 @@ bool isUninformed; /* OLD is rolled back, and has neither led nor learned from a
 byte damages;
 byte rollbacks;
 byte wipes;
+byte powerLosses;
+byte voteBefore; /* The vote of OLD in the term before its campaign, which a power loss brings back. */
 
 /* History, which no member can read */
 byte highestTerm;
@@ -107,17 +118,19 @@ hidden int printed;
 hidden Disk spare;
 
 #define lastTerm(m)   disk[m].log[disk[m].last]
-#define endsAtOrAfter(m, t, index) (lastTerm(m) > t || (lastTerm(m) == t && disk[m].last >= index))
+#define isAtOrAfter(t, index, otherTerm, otherIndex) (t > otherTerm || (t == otherTerm && index >= otherIndex))
+#define endsAtOrAfter(m, t, index) isAtOrAfter(lastTerm(m), disk[m].last, t, index)
 #define agree(a, b, index) (index <= disk[a].last && index <= disk[b].last && disk[a].log[index] == disk[b].log[index])
 #define knows(m, index)    (index <= disk[m].stored && disk[m].left[index] != NOTHING)
 #define hasIntact(m, index) (index <= disk[m].stored && disk[m].left[index] == INTACT)
 #define isUp(m)       (role[m] != GONE)
-#define owes(m)       (disk[m].debtIndex > 0)
+#define owes(m)       (disk[m].debtIndex[DAMAGED] > 0 || disk[m].debtIndex[REPORTED] > 0)
 
 /*
  * Members 0 and 1 acknowledge entry 1, and it is damaged on 0. Without the debt, 0 votes for the empty log of 2, or 2 for that of 0.
  */
-#define debtAllows(voter, candidate) (!owes(voter) || endsAtOrAfter(candidate, disk[voter].debtTerm, disk[voter].debtIndex))
+#define holds(candidate, voter, kind) endsAtOrAfter(candidate, disk[voter].debtTerm[kind], disk[voter].debtIndex[kind])
+#define debtAllows(voter, candidate) (holds(candidate, voter, DAMAGED) && holds(candidate, voter, REPORTED))
 
 /*
  * Members 0 and 1 acknowledge entry 1, and 0 is rolled back. Nothing on its disk shows the loss. Only the answer of 1 keeps it from
@@ -125,7 +138,7 @@ hidden Disk spare;
  */
 #define hasAllAnswers (hasAnswered[1] && hasAnswered[2])
 #define rollCallAllows(voter, candidate) \
-    (voter != OLD || !isAsking || ((hasAllAnswers || hasTimedOut) \
+    (voter != OLD || !isAsking || ((hasAllAnswers || hasTimedOut || !rule(ROLL_CALL_WAITS)) \
         && endsAtOrAfter(candidate, answerTerm[1], answerIndex[1]) && endsAtOrAfter(candidate, answerTerm[2], answerIndex[2])))
 
 /*
@@ -187,15 +200,18 @@ inline inform(m) {
     isUninformed = isUninformed && m != OLD
 }
 
-/* A second loss adds to the first. */
-inline owe(m, index) {
-    disk[m].debtTerm = disk[m].term;
-    disk[m].debtIndex = (index > disk[m].debtIndex -> index : disk[m].debtIndex)
+/* Further damage adds to the debt. The report of a later leader replaces that of an earlier one, even with a lower index. */
+inline owe(m, kind, index) {
+    if
+    :: index > disk[m].debtIndex[kind] || (kind == REPORTED && disk[m].term > disk[m].debtTerm[kind]) -> disk[m].debtIndex[kind] = index
+    :: else
+    fi;
+    disk[m].debtTerm[kind] = disk[m].term
 }
 
-inline clearDebt(m) {
-    disk[m].debtTerm = 0;
-    disk[m].debtIndex = 0
+inline clearDebt(what, kind) {
+    what.debtTerm[kind] = 0;
+    what.debtIndex[kind] = 0
 }
 
 inline assign(to, from) {
@@ -208,8 +224,11 @@ inline assign(to, from) {
     to.stored = from.stored;
     to.last = from.last;
     to.commit = from.commit;
-    to.debtTerm = from.debtTerm;
-    to.debtIndex = from.debtIndex
+    for (k : DAMAGED .. REPORTED) {
+        to.debtTerm[k] = from.debtTerm[k];
+        to.debtIndex[k] = from.debtIndex[k]
+    }
+    skip
 }
 
 inline truncate(what, index) {
@@ -226,8 +245,8 @@ inline erase(what) {
     what.term = 0;
     what.vote = NOBODY;
     what.commit = 0;
-    what.debtTerm = 0;
-    what.debtIndex = 0
+    clearDebt(what, DAMAGED);
+    clearDebt(what, REPORTED)
 }
 
 /* ---- Elections ---- */
@@ -238,6 +257,7 @@ inline erase(what) {
 inline campaign(candidate, voter) {
     i = nextTerm(candidate, voter);
     goal(0, "reached: skip\n", i > disk[candidate].term + 1);
+    voteBefore = (POWER_LOSSES && candidate == OLD -> disk[OLD].vote : voteBefore);
     enterTerm(candidate, i);
     disk[candidate].vote = name(candidate);
     role[candidate] = CANDIDATE;
@@ -300,7 +320,7 @@ inline hear(follower, leader) {
     enterTerm(follower, disk[leader].term);
     stepDown(follower);
     if
-    :: hasLost(follower, leader) -> owe(follower, matchOfOld[leader]); inform(follower)
+    :: hasLost(follower, leader) -> owe(follower, REPORTED, matchOfOld[leader]); inform(follower)
     :: else
     fi
 }
@@ -342,6 +362,16 @@ inline acknowledge(leader, index) {
     }
 }
 
+#define paysDamage(m, t, index) (index >= disk[m].debtIndex[DAMAGED] || t > disk[m].debtTerm[DAMAGED])
+
+/*
+ * Member 0 owes index 2 of term 1. The leader of term 2 resends entry 1, which 0 loses again, and so reports index 1. If entry 1 alone
+ * ended that debt, 0 would have forgotten entry 2.
+ */
+#define paysReport(m, t, index) \
+    (isAtOrAfter(t, index, disk[m].debtTerm[REPORTED], disk[m].debtIndex[REPORTED]) \
+        || (!rule(DEBT_NEEDS_TERM) && index >= disk[m].debtIndex[REPORTED]))
+
 inline append(leader, follower, index, isAnswered) {
     hear(follower, leader);
     if
@@ -355,11 +385,17 @@ inline append(leader, follower, index, isAnswered) {
     :: else
     fi;
     if
-    :: owes(follower) && (index >= disk[follower].debtIndex || disk[leader].log[index] > disk[follower].debtTerm) ->
+    :: disk[follower].debtIndex[DAMAGED] > 0 && paysDamage(follower, disk[leader].log[index], index) ->
         goal(5, "reached: repair-by-leader\n", true);
-        clearDebt(follower);
+        clearDebt(disk[follower], DAMAGED);
         /* An entry of a later leader, or the last lost one, has replaced whatever was damaged. */
         truncate(disk[follower], disk[follower].last)
+    :: else
+    fi;
+    if
+    :: disk[follower].debtIndex[REPORTED] > 0 && paysReport(follower, disk[leader].log[index], index) ->
+        goal(5, "reached: repair-by-leader\n", true);
+        clearDebt(disk[follower], REPORTED)
     :: else
     fi;
     if
@@ -396,7 +432,7 @@ inline damage(m, index, rest) {
     stepDown(m);
     disk[m].left[index] = rest;
     findLast(m);
-    owe(m, disk[m].stored)
+    owe(m, DAMAGED, disk[m].stored)
 }
 
 /* Sets `found` to a proof that the damaged entry of m has the term of the copy, or to 0. */
@@ -436,7 +472,7 @@ inline repair(m, source, index) {
         disk[m].left[index] = INTACT;
         findLast(m);
         if
-        :: disk[m].last >= disk[m].debtIndex -> clearDebt(m)
+        :: disk[m].last >= disk[m].debtIndex[DAMAGED] -> clearDebt(disk[m], DAMAGED)
         :: else
         fi
     :: else
@@ -449,7 +485,7 @@ inline restart(m) {
     stepDown(m);
     setRollCall(m, ROLLBACKS);
     if
-    :: !rule(DEBT_IS_DURABLE) && disk[m].last == disk[m].stored -> clearDebt(m)
+    :: !rule(DEBT_IS_DURABLE) && disk[m].last == disk[m].stored -> clearDebt(disk[m], DAMAGED); clearDebt(disk[m], REPORTED)
     :: else
     fi
 }
@@ -461,8 +497,9 @@ inline timeOut() {
 
 inline answer(m) {
     hasAnswered[m] = true;
-    answerTerm[m] = (owes(m) && rule(ANSWER_HAS_DEBT) -> disk[m].debtTerm : lastTerm(m));
-    answerIndex[m] = (owes(m) && rule(ANSWER_HAS_DEBT) -> disk[m].debtIndex : disk[m].last)
+    /* Only OLD has reported debts, and it does not answer itself. */
+    answerTerm[m] = (owes(m) && rule(ANSWER_HAS_DEBT) -> disk[m].debtTerm[DAMAGED] : lastTerm(m));
+    answerIndex[m] = (owes(m) && rule(ANSWER_HAS_DEBT) -> disk[m].debtIndex[DAMAGED] : disk[m].last)
 }
 
 inline wipe(m) {
@@ -470,6 +507,43 @@ inline wipe(m) {
     erase(disk[m]);
     stepDown(m);
     role[m] = (rule(EMPTY_DISK_IS_NEW) -> GONE : FOLLOWER)
+}
+
+/*
+ * Member 0 wins term 1, sends its entry to 2, and loses power before its disk has the term. It asks 1 for the same vote again, and leads
+ * term 1 a second time. A leader that has committed an entry has synced its term.
+ */
+#define hasUnsyncedVote (role[OLD] == CANDIDATE || (!rule(OWN_VOTE_IS_DURABLE) && role[OLD] == LEADER && acknowledged[1] == 0))
+
+inline losePower() {
+    goal(11, "reached: vote-lost\n", true);
+    powerLosses++;
+    do
+    :: disk[OLD].last > 0 && lastTerm(OLD) == disk[OLD].term -> j = disk[OLD].last - 1; truncate(disk[OLD], j)
+    :: else -> break
+    od;
+    disk[OLD].term--;
+    disk[OLD].vote = voteBefore;
+    stepDown(OLD)
+}
+
+/* Member 1 leads term 1, and has committed two entries with OLD. OLD was then rolled back to before them, and 1 has told it so. */
+inline startInDebt() {
+    for (i : 0 .. 1) {
+        disk[i].term = 1;
+        disk[i].vote = OTHER;
+        disk[1].log[i + 1] = 1;
+        acknowledged[i + 1] = 1;
+        acknowledgedIn[i + 1] = 1
+    }
+    disk[1].stored = 2;
+    disk[1].last = 2;
+    role[1] = LEADER;
+    leaderOf[1] = OTHER;
+    highestTerm = 1;
+    matchOfOld[1] = 2;
+    owe(OLD, REPORTED, 2);
+    setRollCall(OLD, true)
 }
 
 inline takeCopy() {
@@ -517,8 +591,8 @@ inline swap(x, y) {
 }
 
 #define rank(m) \
-    (((((((disk[m].term * 8 + role[m]) * 4 + disk[m].stored) * 4 + disk[m].last) * 4 + disk[m].debtIndex) * 4 + disk[m].commit) * 8 \
-        + disk[m].log[1]) * 8 + disk[m].log[2])
+    (((((((disk[m].term * 8 + role[m]) * 4 + disk[m].stored) * 4 + disk[m].last) * 4 + disk[m].debtIndex[DAMAGED]) * 4 \
+        + disk[m].commit) * 8 + disk[m].log[1]) * 8 + disk[m].log[2])
 
 inline order(p, q) {
     if
@@ -549,8 +623,9 @@ inline sort() {
 inline printDisks() {
     printf(" with a=%d b=%d n=%d\n", a, b, n);
     for (k : 0 .. MEMBERS - 1) {
-        printf("    %d: term %d, %e, log %d %d %d up to %d, debt %d/%d\n", k, disk[k].term, role[k],
-            disk[k].log[1], disk[k].log[2], disk[k].log[3], disk[k].last, disk[k].debtTerm, disk[k].debtIndex)
+        printf("    %d: term %d, %e, log %d %d %d up to %d, damaged %d/%d, reported %d/%d\n", k, disk[k].term, role[k],
+            disk[k].log[1], disk[k].log[2], disk[k].log[3], disk[k].last,
+            disk[k].debtTerm[DAMAGED], disk[k].debtIndex[DAMAGED], disk[k].debtTerm[REPORTED], disk[k].debtIndex[REPORTED])
     }
     i = 0; j = 0; k = 0; found = 0;
     one_leader = 0; no_loss = 0; same_entry = 0; true_commit = 0; kept_commit = 0
@@ -563,6 +638,10 @@ inline printDisks() {
 /* The choice of the members and of the index belongs to the event, and is no state of its own. */
 active proctype Cluster() {
     byte a, b, n;
+    if
+    :: event(IN_DEBT, startInDebt())
+    :: !IN_DEBT
+    fi;
     do
     :: atomic {
         select (a : 0 .. 2);
@@ -570,6 +649,7 @@ active proctype Cluster() {
         :: event(role[a] == LEADER && disk[a].last < ENTRIES, propose(a))
         :: event(isUp(a) && (owes(a) || (a == OLD && rollbacks > 0)), restart(a))
         :: event(wipes < WIPES, wipe(a))
+        :: event(a == OLD && powerLosses < POWER_LOSSES && hasUnsyncedVote, losePower())
         :: event(a == OLD && rollbacks < ROLLBACKS && !hasCopy, takeCopy())
         :: event(a == OLD && hasCopy, rollBack())
         :: event(a == OLD && isAsking && (allowed(SILENT_HOLDER) || !isUninformed), timeOut())

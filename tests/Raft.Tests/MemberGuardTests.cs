@@ -187,7 +187,21 @@ public sealed class MemberGuardTests
         raft.Step(From(1, MessageType.MsgHeartbeat) with { Commit = new(10) });
         raft.Step(Append(from: 3, term: 2, after: 2, afterTerm: 2) with { Term = new(3) });
         raft.Step(From(3, MessageType.MsgApp, term: 3) with { Index = new(3), LogTerm = new(2), AcknowledgedUpTo = new(3) });
-        Assert.Equal(10UL, raft.RepairsUpTo.Value);
+        Assert.True(raft.Core.WouldForget(new(9), new(2)));
+    }
+
+    [Fact]
+    public void ASecondSmallerLossEndsOnlyWithAnEntryOfTheLeadersTerm()
+    {
+        var raft = Start()[2].Raft;
+        raft.Step(From(1, MessageType.MsgHeartbeat) with { Commit = new(4) });
+        raft.Step(From(3, MessageType.MsgHeartbeat, term: 3) with { Commit = new(3) });
+        raft.Step(Append(from: 3, term: 2, after: 2, afterTerm: 2) with { Term = new(3) });
+        Assert.Equal((3UL, true), (raft.LastIndex.Value, raft.Core.WouldForget(new(3), new(2))));
+
+        raft.Step(Append(from: 3, term: 2, after: 3, afterTerm: 2) with { Term = new(3) });
+        raft.Step(Append(from: 3, term: 3, after: 4, afterTerm: 2));
+        Assert.Equal((5UL, false), (raft.LastIndex.Value, raft.IsRepairing));
     }
 
     /// <summary>Member 1 leads term 2, and all have committed index 2.</summary>

@@ -66,7 +66,7 @@ internal sealed class ModelFollower(ModelMember member)
             return StepResult.Forked;
         }
 
-        if (append.Hint > Log.Commit && (append.Hint >= member.Restart.Debt.Index || append.Hint > Log.Last))
+        if (append.Hint > Log.Commit)
         {
             member.Restart.Claim(append.Term, append.Hint);
         }

@@ -40,7 +40,7 @@ internal sealed class ModelRestart(ModelMember member, bool asks)
 
     public void Agree(ulong term, ulong index)
     {
-        (Debt, HasAgreed) = (index >= Debt.Index || term > Debt.Term ? default : Debt, true);
+        (Debt, HasAgreed) = ((term, index).CompareTo(Debt) >= 0 ? default : Debt, true);
         _isUnconfirmed &= term != member.Term;
     }
 
