@@ -98,6 +98,30 @@ public struct Message
         set => Index = new(value.Value);
     }
 
+    /// <summary>
+    /// In a heartbeat and its answer: the sequence number of the leader's round of heartbeats, which confirms reads; zero for none. It is
+    /// stored in <see cref="Context"/>, where a heartbeat also has the bit <see cref="Quiesce"/>.
+    /// </summary>
+    internal ulong Round
+    {
+        readonly get => Type == MessageType.MsgHeartbeat ? Context & ~Quiesce : Context;
+        set => Context = (Context & Quiesce) | value;
+    }
+
+    /// <summary>In a heartbeat: whether the leader puts the idle group to sleep. It is a bit of <see cref="Context"/>.</summary>
+    internal bool AsksToSleep
+    {
+        readonly get => (Context & Quiesce) != 0;
+        set => Context = value ? Context | Quiesce : Context & ~Quiesce;
+    }
+
+    /// <summary>In a MsgReadIndex and its answer: the number that the caller gave the read. It is stored in <see cref="Context"/>.</summary>
+    internal ulong ReadId
+    {
+        readonly get => Context;
+        set => Context = value;
+    }
+
     /// <summary><see cref="Context"/> of a MsgAppResp that rejects an append because acknowledged entries were lost.</summary>
     public const ulong LostEntries = 1;
 

@@ -301,7 +301,7 @@ public sealed class RawNode
     /// <see cref="ReadState"/> with the same <c>context</c>, a number that the caller chooses. A request gets no answer if there is no
     /// leader or the leader changes. Then ask again with another number.
     /// </summary>
-    public void ReadIndex(ulong context) => Steps.Step(Core, new() { Type = MessageType.MsgReadIndex, Context = context });
+    public void ReadIndex(ulong context) => Steps.Step(Core, new() { Type = MessageType.MsgReadIndex, ReadId = context });
 
     /// <summary>
     /// Fills the given object with the work to do now. The object's previous content is overwritten, so the host must have finished with

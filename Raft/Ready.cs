@@ -22,7 +22,7 @@ namespace Wetware.Raft;
 /// </summary>
 public sealed class Ready
 {
-    private OutgoingMessages _outbox = new();
+    private OutgoingMessages _outgoing = new();
     private bool _isSynchronous;
     private List<ReadState> _readStates = [];
 
@@ -45,10 +45,10 @@ public sealed class Ready
     public ReadOnlyMemory<Entry> CommittedEntries { get; internal set; }
 
     /// <summary>Messages to other members. Synchronous use sends them after persisting.</summary>
-    public ReadOnlySpan<Message> Messages => _outbox.Messages;
+    public ReadOnlySpan<Message> Messages => _outgoing.Messages;
 
     /// <summary>In asynchronous use: messages to deliver once this Ready and the earlier ones are durable.</summary>
-    public ReadOnlySpan<Message> AfterAppend => _isSynchronous ? default : _outbox.AfterAppend;
+    public ReadOnlySpan<Message> AfterAppend => _isSynchronous ? default : _outgoing.AfterAppend;
 
     /// <summary>
     /// In asynchronous use: the message to pass to the node's <c>StepLocal</c> method once <see cref="CommittedEntries"/> have been
@@ -68,15 +68,15 @@ public sealed class Ready
     /// <summary>
     /// Releases the messages and entries once all work is done, so that their memory is not held until this object is filled again.
     /// </summary>
-    public void ReleaseEntries() => _outbox.Clear();
+    public void ReleaseEntries() => _outgoing.Clear();
 
     /// <summary>Takes all waiting work from the core, which then counts as handed out.</summary>
     internal void Fill(RaftCore core, ref HardState shownHardState, ref SoftState shownSoftState, bool mayApplyUnstable)
     {
-        _outbox.Clear();
+        _outgoing.Clear();
         _readStates.Clear();
         _isSynchronous = false;
-        (_outbox, _readStates) = core.Swap(_outbox, _readStates);
+        (_outgoing, _readStates) = core.Swap(_outgoing, _readStates);
 
         var (hardState, softState) = (core.HardState, core.SoftState);
         SoftState = softState == shownSoftState ? null : softState;
@@ -93,7 +93,7 @@ public sealed class Ready
 
         var unstable = core.Log.Unstable;
         Snapshot = unstable.IsSnapshotInProgress ? null : unstable.Snapshot;
-        CommittedEntries = core.Apply.Take(core.Log, mayApplyUnstable, _outbox.Entries);
+        CommittedEntries = core.Apply.Take(core.Log, mayApplyUnstable, _outgoing.Entries);
         AfterApply = NeedsApply
             ? new()
             {
@@ -117,7 +117,7 @@ public sealed class Ready
     /// </summary>
     internal void MakeSynchronous(List<Message> toAdvance, NodeId self)
     {
-        foreach (ref readonly var message in _outbox.AfterAppend)
+        foreach (ref readonly var message in _outgoing.AfterAppend)
         {
             if (message.To == self)
             {
@@ -125,7 +125,7 @@ public sealed class Ready
             }
             else
             {
-                _outbox.AddNow() = message;
+                _outgoing.AddNow() = message;
             }
         }
 
@@ -156,14 +156,14 @@ public sealed class Ready
         }
 
         // A leader has usually just read the same entries for its followers.
-        if (_outbox.TryShareAll(unstable.InProgress, core.Log, count, out var shared))
+        if (_outgoing.TryShareAll(unstable.InProgress, core.Log, count, out var shared))
         {
             return shared;
         }
 
-        var start = _outbox.Entries.Count;
-        _outbox.Entries.AddRange(unstable.Slice(unstable.InProgress, unstable.End));
-        return _outbox.Entries.Range(start, count);
+        var start = _outgoing.Entries.Count;
+        _outgoing.Entries.AddRange(unstable.Slice(unstable.InProgress, unstable.End));
+        return _outgoing.Entries.Range(start, count);
     }
 
     /// <summary>
@@ -180,7 +180,7 @@ public sealed class Ready
     /// </remarks>
     private void Attest(RaftCore core)
     {
-        ref var message = ref _outbox.AddAfterAppend();
+        ref var message = ref _outgoing.AddAfterAppend();
         message.Type = MessageType.MsgStorageAppendResp;
         message.To = core.Id;
         message.From = LocalNodes.AppendThread;

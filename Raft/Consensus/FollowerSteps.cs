@@ -27,7 +27,7 @@ internal static class FollowerSteps
                 ForwardRead(core, message);
                 return StepResult.Ok;
             case MessageType.MsgReadIndexResp:
-                core.ReadStates.Add(new(message.Index, message.Context));
+                core.ReadStates.Add(new(message.Index, message.ReadId));
                 return StepResult.Ok;
             case MessageType.MsgTransferLeader when core.Leader != NodeId.None:
                 core.Send(MessageType.MsgTransferLeader, core.Leader).From = message.From;
@@ -117,7 +117,7 @@ internal static class FollowerSteps
 
         if (Quiescence.Hear(core, message))
         {
-            core.Send(MessageType.MsgHeartbeatResp, message.From).Context = message.Context;
+            core.Send(MessageType.MsgHeartbeatResp, message.From).Round = message.Round;
         }
     }
 
@@ -187,7 +187,7 @@ internal static class FollowerSteps
 
         ref var forwarded = ref core.Send(MessageType.MsgReadIndex, core.Leader);
         forwarded.From = message.From == NodeId.None ? core.Id : message.From;
-        forwarded.Context = message.Context;
+        forwarded.ReadId = message.ReadId;
         // A follower's own read request proves that it still follows this leader in this term. A request that it relays for another member
         // proves nothing.
         forwarded.AskedIn = core.Config.ReadsConfirmLeader && message.From == NodeId.None ? core.Term : Term.Zero;

@@ -13,7 +13,7 @@ internal static class LeaderSteps
             case MessageType.MsgProp:
                 return Proposals.Propose(core, message.Entries);
             case MessageType.MsgReadIndex:
-                Reading.Request(core, message.From, message.Context, message.AskedIn);
+                Reading.Request(core, message.From, message.ReadId, message.AskedIn);
                 return StepResult.Ok;
         }
 
@@ -212,7 +212,7 @@ internal static class LeaderSteps
             Replication.MaybeSendAppend(core, member, sendIfEmpty: true, needsAnswer: true);
         }
 
-        Reading.Acknowledge(core, member, message.Context);
+        Reading.Acknowledge(core, member, message.Round);
     }
 
     private static void HandleSnapshotStatus(Progress member, bool hasFailed)

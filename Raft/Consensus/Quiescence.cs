@@ -25,7 +25,8 @@ internal static class Quiescence
                 {
                     ref var message = ref core.Send(MessageType.MsgHeartbeat, member.Id);
                     message.Commit = core.Log.Committed;
-                    message.Context = Message.Quiesce | core.Reads.Round;
+                    message.Round = core.Reads.Round;
+                    message.AsksToSleep = true;
                 }
             }
 
@@ -42,15 +43,13 @@ internal static class Quiescence
     /// <returns>Whether the leader needs an answer.</returns>
     public static bool Hear(RaftCore core, in Message heartbeat)
     {
-        var round = heartbeat.Context & ~Message.Quiesce;
-        var asksToSleep = (heartbeat.Context & Message.Quiesce) != 0;
-        if (asksToSleep && round >= core.HeardRound)
+        if (heartbeat.AsksToSleep && heartbeat.Round >= core.HeardRound)
         {
             core.IsQuiescent = core.Log.LastIndex == heartbeat.Commit && core.Log.Committed == heartbeat.Commit;
         }
 
-        core.HeardRound = Math.Max(core.HeardRound, round);
-        return !asksToSleep;
+        core.HeardRound = Math.Max(core.HeardRound, heartbeat.Round);
+        return !heartbeat.AsksToSleep;
     }
 
     /// <summary>
@@ -61,7 +60,7 @@ internal static class Quiescence
         message.Type switch
         {
             MessageType.MsgStorageAppendResp or MessageType.MsgStorageApplyResp or MessageType.MsgHeartbeatResp => false,
-            MessageType.MsgHeartbeat => message.Term != core.Term || (message.Context & ~Message.Quiesce) > core.HeardRound,
+            MessageType.MsgHeartbeat => message.Term != core.Term || message.Round > core.HeardRound,
             _ => true,
         };
 

@@ -351,10 +351,10 @@ internal sealed class RaftCore
     }
 
     /// <summary>Returns the waiting messages and read states, and continues with empty containers.</summary>
-    public (OutgoingMessages OutgoingMessages, List<ReadState> ReadStates) Swap(OutgoingMessages outbox, List<ReadState> readStates)
+    public (OutgoingMessages OutgoingMessages, List<ReadState> ReadStates) Swap(OutgoingMessages outgoing, List<ReadState> readStates)
     {
         var full = (OutgoingMessages, ReadStates);
-        (OutgoingMessages, ReadStates) = (outbox, readStates);
+        (OutgoingMessages, ReadStates) = (outgoing, readStates);
         Reads.Sent();
         return full;
     }

@@ -112,6 +112,6 @@ internal static class Reading
 
         ref var message = ref core.Send(MessageType.MsgReadIndexResp, from);
         message.Index = index;
-        message.Context = context;
+        message.ReadId = context;
     }
 }

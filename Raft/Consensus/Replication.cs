@@ -47,7 +47,7 @@ internal static class Replication
             var commit = member.Match < core.Log.Committed ? member.Match : core.Log.Committed;
             ref var message = ref core.Send(MessageType.MsgHeartbeat, member.Id);
             message.Commit = commit;
-            message.Context = round;
+            message.Round = round;
             member.SentCommitIndex(commit);
         }
     }
@@ -139,15 +139,15 @@ internal static class Replication
 
     private static bool TryRead(RaftCore core, Progress member, LogIndex last, out SharedEntries batch)
     {
-        var (log, outbox) = (core.Log, core.OutgoingMessages);
+        var (log, outgoing) = (core.Log, core.OutgoingMessages);
         var wanted = new SharedEntries(member.Next, log.LastIndex, log.Version, core.Config.MessageBytesMax, default, 0);
-        if (!member.IsWitness && outbox.TryShare(wanted, out batch))
+        if (!member.IsWitness && outgoing.TryShare(wanted, out batch))
         {
             return true;
         }
 
-        var start = outbox.Entries.Count;
-        if (!log.TryRead(member.Next, last.Next, core.Config.MessageBytesMax, outbox.Entries))
+        var start = outgoing.Entries.Count;
+        if (!log.TryRead(member.Next, last.Next, core.Config.MessageBytesMax, outgoing.Entries))
         {
             batch = default;
             return false;
@@ -156,10 +156,10 @@ internal static class Replication
         if (member.IsWitness)
         {
             // A witness needs configuration changes, but no commands.
-            outbox.Entries.DropCommands(start);
+            outgoing.Entries.DropCommands(start);
         }
 
-        var entries = outbox.Entries.Range(start, outbox.Entries.Count - start);
+        var entries = outgoing.Entries.Range(start, outgoing.Entries.Count - start);
         ulong bytes = 0;
         foreach (ref readonly var entry in entries.Span)
         {
@@ -169,7 +169,7 @@ internal static class Replication
         batch = wanted with { Entries = entries, PayloadBytes = bytes };
         if (!member.IsWitness)
         {
-            outbox.Share(batch);
+            outgoing.Share(batch);
         }
 
         return true;
