@@ -161,8 +161,10 @@ public readonly struct PeerId : IEquatable<PeerId>, IComparable<PeerId>, ISpanFo
     public bool TryFormat(Span<byte> utf8Destination, out int bytesWritten, ReadOnlySpan<char> format, IFormatProvider? provider)
     {
         Span<byte> ascii = stackalloc byte[Base58.DigitsMax];
-        bytesWritten = Base58.Encode(Bytes, ascii);
-        return ascii[..bytesWritten].TryCopyTo(utf8Destination);
+        var length = Base58.Encode(Bytes, ascii);
+        var fits = ascii[..length].TryCopyTo(utf8Destination);
+        bytesWritten = fits ? length : 0;
+        return fits;
     }
 
     /// <summary>Whether both identify the same peer.</summary>

@@ -5,6 +5,13 @@ namespace Wetware.Core.Tests;
 
 public class PeerIdTests
 {
+    [Fact]
+    public void Formatting_into_a_short_buffer_reports_no_written_bytes()
+    {
+        var isFormatted = PeerId.FromPublicKey([1, 2, 3, 4, 5, 6, 7, 8]).TryFormat(new byte[4], out var written, default, null);
+        Assert.Equal((false, 0), (isFormatted, written));
+    }
+
     // Source: libp2p specs, peer-ids/peer-ids.md: examples of a SHA-256 and of an identity (Ed25519) id.
     [Theory]
     [InlineData("QmYyQSo1c1Ym7orWxLYvCrM2EmxFTANf8wXmmE7DWjhx5N", 34)]
