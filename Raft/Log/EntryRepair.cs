@@ -13,6 +13,8 @@ namespace Wetware.Raft.Log;
 /// is gone. Neither may campaign, yet together they have every entry.
 /// A copy needs proof. Node 1 lost index 8 of term 3, and another member offers an uncommitted index 8 of term 2. With that entry between
 /// its own 7 and 9, node 1 would have a log that no leader ever had.
+/// Invariants: entries are restored in the order of their indexes. A repair changes neither end of the log, the readable one or the stored
+/// one, until the log is opened again.
 /// </remarks>
 public sealed class EntryRepair
 {
@@ -78,13 +80,15 @@ public sealed class EntryRepair
         }
 
         // A repair never writes over the readable start of the log, and never makes the log longer.
-        Invariant.Check(copy.Index > _group.LastIndex && copy.Index <= _group.StoredLast);
+        var ends = (Readable: _group.LastIndex, Stored: _group.StoredLast);
+        Invariant.Check(copy.Index > ends.Readable && copy.Index <= ends.Stored);
         if (!_group.TryRestore(copy.Index, copy.Data.Span) && !TryRestate(copy))
         {
             return false;
         }
 
         _missing.Dequeue();
+        Invariant.Check(ends == (_group.LastIndex, _group.StoredLast) && (Next is null || Next > copy.Index));
         _phase = Phase.Restoring;
         return true;
     }

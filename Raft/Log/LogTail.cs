@@ -13,9 +13,13 @@ namespace Wetware.Raft.Log;
 /// Invariants: batches have consecutive numbers, and each lies within one segment. Those up to <see cref="Durable"/> are on disk, and
 /// <see cref="Sequence"/> is the number of the open one. At most one flush is in progress. It writes every batch that was closed before it
 /// began and is not on disk yet.
+/// Example: batch 7 is open near the end of segment 3, and the next record does not fit. Batch 7 is closed, and batch 8 opens in segment 4
+/// with a link to the end of batch 7. One flush writes and syncs 7, and then 8. Only after that is segment 3 marked as having a successor
+/// (sealed). A crash between the two writes so leaves an ordinary log that ends with batch 7, and not one that lacks its newest segment.
 /// </remarks>
 internal sealed class LogTail(LogOptions options, SegmentTable segments, SegmentSizes sizes, SegmentMaker maker, DiskHealth health)
 {
+    // The batches that collect records, and those that the flush in progress writes. The two swap when a flush begins.
     private BatchBuffer _building = new(options.SectorBytes);
     private BatchBuffer _flushing = new(options.SectorBytes);
 
@@ -25,17 +29,19 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     // The number of closed batches in the active segment.
     private int _batches;
+
+    // The numbers of the open batch, of the segment after the active one, and of the last batch of the flush in progress.
     private ulong _sequence;
     private ulong _nextSegment;
     private ulong _flushingThrough;
 
     // Whether the disk had no room for a further segment when the active one was begun.
     private bool _beganShort;
-    private bool _isLending;
 
     // Whether the next segment is smaller than usual, for lack of room.
     private bool _isNextShrunk;
 
+    // The values of _nextSegment and _position at the last check of the free disk space.
     private (ulong Segment, long Position) _lookedAt;
     private FlushPhase _flushPhase;
 
@@ -103,7 +109,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// Whether the space of the next segment is lent to another file, such as a snapshot. Meanwhile, no next segment is prepared in
     /// advance.
     /// </summary>
-    public bool IsLending => _isLending;
+    public bool IsLending { get; private set; }
 
     private bool NeedsBallast => sizes.KeepsBallast && FreeBytes < (long)LogLimits.BallastSegments * options.SegmentBytes;
 
@@ -273,7 +279,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             maker.Look();
             KeepRoomForSnapshot();
             FreeBytes = maker.FreeBytes;
-            if (sizes.KeepsBallast && !maker.IsWorking && !_isLending)
+            if (sizes.KeepsBallast && !maker.IsWorking && !IsLending)
             {
                 DivideRoom();
             }
@@ -290,7 +296,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <inheritdoc cref="LogRoom.TryLend"/>
     public bool TryLend(long bytes)
     {
-        if (_isLending || maker.IsWorking || bytes - maker.ForLoan.Bytes - maker.ForState.Bytes - NextBytes > FreeBytes)
+        if (IsLending || maker.IsWorking || bytes - maker.ForLoan.Bytes - maker.ForState.Bytes - NextBytes > FreeBytes)
         {
             return false;
         }
@@ -309,7 +315,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             throw health.Fail(failure);
         }
 
-        return _isLending = true;
+        return IsLending = true;
     }
 
     /// <summary>
@@ -341,7 +347,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         }
     }
 
-    public void EndLoan() => _isLending = false;
+    public void EndLoan() => IsLending = false;
 
     /// <summary>
     /// How much of the given disk space the next segment may take. If space is tight, it gets at most half the full size. That leaves room
@@ -421,7 +427,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         // a full disk the log accepts too few entries to reach that mark. It is also prepared at once after the previous attempt was
         // discarded, because a missing next segment would look like a full disk.
         var isDue = IsPastBeginning || IsScarce || maker.IsShort || Space != LogSpace.Enough;
-        if (isDue && !maker.IsBusy && !_isLending && !YieldsToSnapshot)
+        if (isDue && !maker.IsBusy && !IsLending && !YieldsToSnapshot)
         {
             var wanted = sizes.After(Active.Bytes, FreeBytes);
             var bytes = sizes.Within(wanted, Math.Max(ShareOf(FreeBytes), maker.SpareBytes));

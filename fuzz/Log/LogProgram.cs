@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Wetware.Core;
 using Wetware.Raft;
 using Wetware.Raft.Log;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.Log;
 

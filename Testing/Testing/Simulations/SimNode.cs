@@ -20,6 +20,9 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
 {
     public const int SectorBytes = 512;
 
+    /// <summary>The log's costly invariants are checked once in this many batches, as soon as the log has nothing to flush.</summary>
+    private const int BatchesBetweenChecks = 16;
+
     private readonly Simulation _world;
     private readonly SimMember[] _members;
     private readonly List<RaftEvent> _arrived = [];
@@ -30,6 +33,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
     private SimLogWork _work = null!;
     private PeerQueues _queues = null!;
     private ulong _proposals;
+    private ulong _checkedBatch;
     private int _missedTicks;
     private long _startedAt;
     private long _snapshotBytes;
@@ -117,6 +121,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
         _held.Clear();
         (SnapshotRate, _startedAt, _snapshotBytes) = (new(_world.Options.SnapshotBytesPerSecond), _world.Agenda.Now, 0);
         var log = _stored = WriteAheadLog.Open(Disk, LogOptions);
+        CheckLog(log);
         MarkLevel();
         _log = new(new(log, _work, NullLogger.Instance), _members);
         foreach (var member in _members)
@@ -314,6 +319,11 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
                 PlanTurn();
             }
 
+            if (_stored!.DurableBatch >= _checkedBatch + BatchesBetweenChecks && LogInvariants.IsFlushed(_stored))
+            {
+                CheckLog(_stored);
+            }
+
             foreach (var member in _members)
             {
                 if (member.Observe(_world.Members(member.Group)))
@@ -340,6 +350,12 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
                 Waiting[i].Poll();
             }
         }
+    }
+
+    private void CheckLog(WriteAheadLog log)
+    {
+        LogInvariants.Check(log);
+        _checkedBatch = log.DurableBatch;
     }
 
     private void End()

@@ -1,8 +1,13 @@
+using Wetware.Host.Startup.Layers;
+using Wetware.Protocol.Members;
 using Wetware.Testing.Deterministic.Os;
+using Wetware.Testing.Simulations;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>After each drill, the cluster has all its data, serves at once through each node, and comes to rest.</summary>
+/// <summary>
+/// After each drill, the cluster has all its data, serves at once through each node, comes to rest, and keeps its costly invariants.
+/// </summary>
 internal static class FinalCheck
 {
     private const int IdleSeconds = 3;
@@ -35,11 +40,30 @@ internal static class FinalCheck
 
         await drill.Traffic.AuditAsync(drill.Session);
         await RestAsync(drill);
+        foreach (var node in drill.Nodes)
+        {
+            await Expect.UntilAsync(5, () =>
+                node.Host.RunAsync(static own => own.Consensus.Loop.CallAsync(GroupInfo.First, () => TryCheckInvariants(own.Consensus)))
+            );
+        }
+
         await Expect.WithinAsync(1, drill.Client.DisposeAsync().AsTask());
         await drill.Client.DisposeAsync();
         await Expect.UntilAsync(3, () =>
             !Kernel.Current.Network.Connections.Exists(socket => socket.Process.Computer == drill.Cluster.Self.Computer)
         );
+    }
+
+    /// <summary>Returns false, and checks nothing, while the log has records to flush.</summary>
+    private static bool TryCheckInvariants(ConsensusLayer consensus)
+    {
+        if (!LogInvariants.IsFlushed(consensus.StoredLog))
+        {
+            return false;
+        }
+
+        LogInvariants.Check(consensus.StoredLog);
+        return true;
     }
 
     private static async Task RestAsync(Drill drill)

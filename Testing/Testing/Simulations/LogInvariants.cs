@@ -2,14 +2,18 @@ using Wetware.Core;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Format;
 
-namespace Wetware.Fuzz.Log;
+namespace Wetware.Testing.Simulations;
 
 /// <summary>The invariants of a log that take a pass over all its entries, and so are too costly for a node.</summary>
 internal static class LogInvariants
 {
+    /// <summary>Whether all records of the log are on disk. Only then do its counters and its entries have to agree.</summary>
+    public static bool IsFlushed(WriteAheadLog log) => log.PendingBytes == 0 && log.DurableBatch + 1 == log.OpenBatch;
+
     /// <summary>Recomputes the counters of a log that has nothing to flush, from the positions of its entries.</summary>
     public static void Check(WriteAheadLog log)
     {
+        Invariant.Check(IsFlushed(log));
         var live = log.Segments.All.ToDictionary(static segment => segment, static _ => (Count: 0L, Bytes: 0L));
         foreach (var group in log.Groups)
         {
