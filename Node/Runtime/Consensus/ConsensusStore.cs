@@ -18,8 +18,8 @@ namespace Wetware.Host.Consensus;
 /// Opens the write-ahead log of a data folder, prepares its Raft groups for a start, and writes the first state of a recovered cluster.
 /// </summary>
 /// <remarks>
-/// A stored group starts in three steps: <see cref="RequireSnapshot"/> refuses a log whose beginning is gone, <see cref="Mend"/> resolves
-/// inconsistencies from a crash or damage, and <see cref="Configure"/> tells the Raft core where to continue.
+/// A stored group starts in three steps: <see cref="RequireSnapshot"/> refuses a log that lacks the snapshot with which it begins,
+/// <see cref="Mend"/> resolves inconsistencies from a crash or damage, and <see cref="Configure"/> tells the Raft core where to continue.
 /// </remarks>
 internal static class ConsensusStore
 {
@@ -28,8 +28,8 @@ internal static class ConsensusStore
     /// fetched from those members.
     /// </summary>
     /// <remarks>
-    /// The checksum has 32 bits, and an entry of 16 KiB has 2^17. So about one in 30,000 cases of heavier damage is mistaken for a single
-    /// flipped bit. The replicas then differ, which the comparison of their state hashes finds.
+    /// The checksum has 32 bits, and an entry of 16 KiB has 2^17 bits. So about one in 30,000 cases of heavier damage is mistaken for a
+    /// single flipped bit. The replicas then differ, which the comparison of their state hashes finds.
     /// </remarks>
     private const int CorrectedBytesMax = 16 << 10;
 
@@ -50,7 +50,9 @@ internal static class ConsensusStore
         }
     }
 
-    /// <summary>Returns the hash of a namespace. The log stores it, so that a node of another cluster refuses the folder.</summary>
+    /// <summary>
+    /// Returns the hash of a namespace (the name of a cluster). The log stores it, so that a node of another cluster refuses the folder.
+    /// </summary>
     public static ulong ClusterOf(string ns) => BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(ns)));
 
     /// <summary>
@@ -205,9 +207,9 @@ internal static class ConsensusStore
     /// <param name="log">An empty log.</param>
     /// <param name="group">The group in the log.</param>
     /// <param name="self">This node.</param>
-    /// <param name="machine">The state.</param>
-    /// <param name="index">The start of its log, after all entries that the state includes.</param>
-    /// <param name="term">Its first term.</param>
+    /// <param name="machine">The replicated state with which the new cluster starts.</param>
+    /// <param name="index">The index at which the new log starts, after all entries that the state includes.</param>
+    /// <param name="term">The first term of the new cluster.</param>
     /// <param name="former">The members of the old cluster.</param>
     public static void Continue(
         WriteAheadLog log,
@@ -248,7 +250,8 @@ internal static class ConsensusStore
     /// <summary>Removes the entries that the snapshot contains, if one of them is damaged.</summary>
     /// <remarks>
     /// The log has entries 1 to 30, entry 12 is damaged, and the snapshot is at 20. The readable log ends at 11, before the state from
-    /// which the node starts. Without entries 1 to 20, it continues from the snapshot with 21 to 30, and needs nothing from its peers.
+    /// which the node starts. Once entries 1 to 20 are removed, the log continues from the snapshot with 21 to 30, and the node needs
+    /// nothing from its peers.
     /// </remarks>
     private static void DropDamageUnderSnapshot(WriteAheadLog log, GroupLog group)
     {
@@ -268,7 +271,7 @@ internal static class ConsensusStore
     /// term would have two leaders.
     /// <para>
     /// The end of the log: leader 1 commits entry 20 with the acknowledgement of node 2. Node 2 loses the end of its log, and cannot tell
-    /// how long that was. If node 1 fails, node 2 could elect node 3, whose log ends at 19, and entry 20 would be lost.
+    /// how many entries it has lost. If node 1 fails, node 2 could elect node 3, whose log ends at 19, and entry 20 would be lost.
     /// </para>
     /// </remarks>
     private static void RequirePromises(GroupLog group, string folder)

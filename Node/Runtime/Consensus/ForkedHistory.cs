@@ -9,8 +9,8 @@ namespace Wetware.Host.Consensus;
 
 /// <summary>
 /// Handles a fork: a leader whose log does not contain entries that this member has committed. The member ignores that leader, keeps its
-/// data, serves no client, and does not count towards that leader's quorum. Both report a health condition. Owned by the Raft loop, except
-/// for the properties.
+/// data, serves no client, and does not count towards that leader's quorum. The member and that leader both report a health condition.
+/// Owned by the Raft loop, except for the properties.
 /// </summary>
 /// <remarks>
 /// Nodes 1 and 2 commit entry 20. Node 2 is started from an older copy of its data folder, and elects node 3, which never had entry 20. If
@@ -20,7 +20,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
 {
     /// <summary>
     /// Ticks for which a forked leader is ignored, before its log is compared again. A comparison may cost a snapshot transfer, so the time
-    /// doubles at each failure.
+    /// doubles whenever a comparison finds a fork.
     /// </summary>
     private const long PauseTicksMin = 200;
 
@@ -50,7 +50,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
     /// <summary>
     /// Passes a message to the Raft core, unless it is from a leader with a forked log, or reports a fork to this leader.
     /// </summary>
-    /// <returns>Whether the core has used it.</returns>
+    /// <returns>False if the message was dropped for one of these reasons.</returns>
     public bool Step(in Message message)
     {
         if (message is { Type: MessageType.MsgHeartbeatResp, Trouble: (byte)DiskFault.Forked })

@@ -22,13 +22,15 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
     /// </summary>
     public int IdleTickSpan { get; init; } = 1;
 
-    /// <summary>A snapshot is due once the log has this many bytes, however small the state is.</summary>
+    /// <summary>
+    /// The size of the log in bytes at which a snapshot is due if the state is small. A larger state allows a larger log.
+    /// </summary>
     public long LogBytesBeforeSnapshot { get; init; } = Limits.LogBytesBeforeSnapshot;
 
     /// <summary>The system time at which the Raft loop's clock was zero, in Unix milliseconds.</summary>
     public ulong TimeAtZero { get; init; }
 
-    /// <summary>How the group tracks the calendar date; null if the time of its commands serves as the date.</summary>
+    /// <summary>How the group tracks the calendar date; null if the timestamps of its commands serve as the date.</summary>
     public Proposals.DatePolicy? Dates { get; init; }
 
     /// <summary>The election timeout in milliseconds. A read is requested again after the same time.</summary>
@@ -55,8 +57,8 @@ internal sealed record GroupSettings(ulong SnapshotEntries, long ReadRetryMillis
     public LogIndex Vacated { get; init; }
 
     /// <summary>
-    /// Whether an empty replica of a placement group must ignore a message: a request for its vote, or a snapshot from before it deleted
-    /// its data.
+    /// Whether an empty replica of a placement group must ignore a message: a request for its vote, or a snapshot from before this node
+    /// deleted its former replica.
     /// </summary>
     /// <remarks>
     /// Node 3 acknowledged entry 20, and deleted its replica when the group moved away. Node 2 has missed both, and still counts node 3 as

@@ -53,7 +53,7 @@ internal sealed class Heartbeats(
         _heard = (now < _heardUntil.Data ? MemoryAlarms.Data : 0) | (now < _heardUntil.Replies ? MemoryAlarms.Replies : 0);
     }
 
-    /// <summary>Returns the time with which to stamp a command, in Unix milliseconds.</summary>
+    /// <summary>Returns the time with which to stamp a command, in Unix milliseconds. It is at least <c>floor</c>.</summary>
     public ulong Time(long now, ulong floor = 0)
     {
         if (node.SoftState.Role == Role.Leader)

@@ -4,7 +4,8 @@ namespace Wetware.Host.Consensus;
 internal static class Limits
 {
     /// <summary>
-    /// The maximum number of one node's proposals that wait for their outcome. Further ones are dropped, so that memory stays bounded.
+    /// The maximum number of one node's proposals that wait for their outcome. Further proposals end as dropped, so that memory stays
+    /// bounded.
     /// </summary>
     public const int ProposalsPendingMax = 65_536;
 
@@ -31,8 +32,8 @@ internal static class Limits
     public const int AppendsInFlightMax = 64;
 
     /// <summary>
-    /// Ticks before a leader with a disk fault or a starved thread pool retries a failed transfer of its leadership. It accepts no commands
-    /// during a transfer.
+    /// Ticks before a leader with a disk fault or a starved thread pool retries a failed transfer of its leadership. The pause is needed
+    /// because a leader accepts no commands during a transfer.
     /// </summary>
     public const int TransferTicks = 100;
 
@@ -43,7 +44,7 @@ internal static class Limits
 
     /// <summary>
     /// A leader transfers its leadership when its thread pool has run no work for this long, or for an election timeout if that is longer.
-    /// After half of this time, a follower reports that it should not lead.
+    /// A follower whose thread pool has run no work for half of this time reports that it should not lead.
     /// </summary>
     public static readonly TimeSpan StarvationMin = TimeSpan.FromMilliseconds(500);
 
@@ -74,25 +75,25 @@ internal static class Limits
     public const int ItemEffortBytes = 256;
 
     /// <summary>
-    /// Bytes of old entries that the Raft loop copies to the end of the log along with a small batch, to free their segment. Small entries
-    /// can have a sector each, so this can read a megabyte from the disk.
+    /// Bytes of old entries that the Raft loop copies to the end of the log along with a small batch of new entries, to free the old
+    /// entries' segment. Small entries can occupy a disk sector each, so copying this amount can read a megabyte from the disk.
     /// </summary>
     public const long LogMoveBytesMin = 32L << 10;
 
     /// <summary>
-    /// The most bytes of old entries that the Raft loop copies along with a large batch, to keep up with writers. Also the step when the
-    /// disk is nearly full.
+    /// The most bytes of old entries that the Raft loop copies along with a large batch of new entries, to keep up with writers. When the
+    /// disk is nearly full, each flush copies up to about this many.
     /// </summary>
     public const long LogMoveBytesMax = 1L << 20;
 
     /// <summary>
-    /// While at least this many bytes are appended in 20 ticks, old entries are copied only if the log is oversized. At that rate, a
-    /// snapshot soon frees them without a copy.
+    /// While at least this many bytes are appended in 20 ticks, old entries are copied to free their segment only if the log is oversized
+    /// (far larger than the entries that it needs). At that rate, a snapshot soon frees them without a copy.
     /// </summary>
     public const long LogBulkBytes = 128L << 10;
 
     /// <summary>
-    /// A snapshot is due once the log has this many bytes, however small the state is. This is one segment, which is read quickly.
+    /// The size of the log in bytes at which a snapshot is due if the state is small. This is one segment, which a restart reads quickly.
     /// </summary>
     public const long LogBytesBeforeSnapshot = 64L << 20;
 
@@ -103,7 +104,7 @@ internal static class Limits
     public const long LogBytesForSharedMax = 128L << 20;
 
     /// <summary>
-    /// The most steps of compaction that an idle state machine takes in one tick. Together, they take only a part of the tick.
+    /// The most steps of compaction that an idle replicated state takes in one tick. Together, they take only a part of the tick.
     /// </summary>
     public const int CompactionsPerTick = 8;
 
@@ -147,8 +148,8 @@ internal static class Limits
     public static readonly TimeSpan BackupKept = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The maximum number of backup snapshots that clients can read at the same time. Each takes a file descriptor. Further requests are
-    /// refused.
+    /// The maximum number of backup snapshots of group 1 that clients can read at the same time. Each takes a file descriptor. Further
+    /// requests are refused.
     /// </summary>
     public const int BackupsMax = 16;
 
@@ -183,8 +184,8 @@ internal static class Limits
     public const long RequestBytesMax = 1L << 20;
 
     /// <summary>
-    /// The maximum number of commands that a follower sends to the leader in one request. The request costs little more than with one
-    /// command, and the largest replies to all of them fit in a message.
+    /// The maximum number of commands that a follower sends to the leader in one request. Such a request costs little more than a request
+    /// with one command, and the largest replies to all of them fit in a message.
     /// </summary>
     public const int ForwardedCommandsMax = 48;
 
@@ -204,7 +205,8 @@ internal static class Limits
     public const int JoinersMax = 28;
 
     /// <summary>
-    /// The most removed members that are remembered, so that they are not admitted again automatically. Beyond it, the oldest is forgotten.
+    /// The maximum number of members that are remembered after an operator has removed them, so that they are not admitted again
+    /// automatically. Beyond it, the oldest is forgotten.
     /// </summary>
     public const int RetiredMax = 64;
 

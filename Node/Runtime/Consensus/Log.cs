@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Consensus;
 
-/// <summary>The log messages of the consensus. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages of the consensus. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(2120, LogLevel.Warning, "corrected a flipped bit in {Count} entries of the log by their checksums. Check the disk")]

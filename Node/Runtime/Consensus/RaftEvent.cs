@@ -11,8 +11,8 @@ namespace Wetware.Host.Consensus;
 internal readonly record struct RaftEvent(RaftEventKind Kind, GroupId Group)
 {
     /// <summary>
-    /// The member, for <see cref="RaftEventKind.Carried"/>, <see cref="RaftEventKind.Unreachable"/> and <see
-    /// cref="RaftEventKind.SnapshotSent"/>.
+    /// The member that the event is about, for <c>Down</c>, <see cref="RaftEventKind.Carried"/>, <see cref="RaftEventKind.Unreachable"/>
+    /// and <see cref="RaftEventKind.SnapshotSent"/>.
     /// </summary>
     public NodeId Node { get; init; }
 

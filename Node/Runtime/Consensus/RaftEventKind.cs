@@ -13,10 +13,10 @@ internal enum RaftEventKind
     /// <summary>A <see cref="Consensus.Proposals.Proposal"/> from this node.</summary>
     Proposal,
 
-    /// <summary>A <see cref="LinearizableRead"/> from this node.</summary>
+    /// <summary>A <c>PendingRead</c> from this node, such as a <see cref="LinearizableRead"/>.</summary>
     Read,
 
-    /// <summary>A <see cref="MemberInfo"/> that wants to be a member.</summary>
+    /// <summary>The <see cref="MemberInfo"/> of a node that asks to become a member.</summary>
     Join,
 
     /// <summary>The log's flush has ended. The event has no group.</summary>
@@ -37,6 +37,6 @@ internal enum RaftEventKind
     /// <summary>An <see cref="Action"/> to run on the Raft loop.</summary>
     Call,
 
-    /// <summary>The connection to a member has closed, and it refuses a new one.</summary>
+    /// <summary>The connection to a member has closed, and its host refuses a new one, so its process has probably ended.</summary>
     Down,
 }

@@ -18,8 +18,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus;
 
 /// <summary>
-/// A Raft group on this node: the Raft core, its state machine, and the callers that wait for either. Owned by the Raft loop. Other threads
-/// may use only the members that say so.
+/// A Raft group on this node: the Raft core, the replicated state, and the callers that wait for either. Owned by the Raft loop. Other
+/// threads may use only the properties and methods whose comments allow it.
 /// </summary>
 /// <remarks>
 /// Each turn (iteration) of the Raft loop passes events to <see cref="Handle"/>, and then calls <see cref="Pump"/>, which takes the output
@@ -121,7 +121,7 @@ internal sealed class RaftGroup
 
     public MemberDirectory Directory { get; }
 
-    /// <summary>The size of the state at the last tick. Safe for concurrent use.</summary>
+    /// <summary>The size of the replicated state in bytes at the last tick. Safe for concurrent use.</summary>
     public long Bytes { get; private set; }
 
     public ForkedHistory Fork { get; }
@@ -139,8 +139,8 @@ internal sealed class RaftGroup
     public DigestHistory Digests { get; } = new();
 
     /// <summary>
-    /// Whether the state of this replica differs from that of the others. <see cref="Status"/> shows a new value after the next event. Safe
-    /// for concurrent use.
+    /// Whether the state of this replica differs from that of the others. <see cref="Status"/> reflects a change only after the Raft loop's
+    /// next turn for this group. Safe for concurrent use.
     /// </summary>
     public DigestMismatch Mismatch
     {
@@ -187,7 +187,7 @@ internal sealed class RaftGroup
     /// <inheritdoc cref="Heartbeats.TimeAtZero"/>
     public ulong? TimeAtZero => _heartbeats.TimeAtZero;
 
-    /// <summary>Whether the Raft loop must run again without a new event.</summary>
+    /// <summary>Whether the Raft core has output that <c>Pump</c> can take now, without a new event.</summary>
     public bool HasWork => _appendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
 
     /// <summary>Whether there is work of both kinds: committed entries to apply, and newer entries or proposals to replicate.</summary>
@@ -410,8 +410,9 @@ internal sealed class RaftGroup
     public void Supersede(string reason) => _superseded = new(ConditionKind.Superseded, new(Id), reason) { Replica = _node.Id };
 
     /// <summary>
-    /// Returns the exception for a read that this replica refuses. It asks for an operator if the cluster is superseded or the log has
-    /// forked. A wrong digest (state hash) needs no operator, because the node repairs that itself.
+    /// Returns the exception for a read that this replica refuses. The exception has <c>NeedsOperator</c> set after <c>Supersede</c>, or if
+    /// this replica has committed entries that its leader lacks (a fork). A wrong digest (state hash) needs no operator, because the node
+    /// repairs that itself.
     /// </summary>
     public WetwareException Refuse(string reason) =>
         new(FailureReason.Unavailable, reason) { NeedsOperator = _superseded is not null || Fork.Refusal is not null };
@@ -464,7 +465,9 @@ internal sealed class RaftGroup
             || IsOfOtherEpoch(envelope.Message.Term)
         )
         {
-            // The message is dropped. The leader sends it again, and continues with the members that have room.
+            // The message is dropped: the disk has no room for its entries, an empty replica must ignore it, or it is from another epoch
+            // (from before or after a recovery). If room is lacking, the leader sends it again later, and continues with the members that
+            // have room.
             envelope.Return();
             return;
         }
@@ -496,15 +499,15 @@ internal sealed class RaftGroup
 
     private Message WithHints(in Message message)
     {
-        // A member whose state machine is backlogged should not lead either: it could not answer proposals.
+        // A member whose replicated state has a backlog of unprocessed entries should not lead either: it could not answer proposals.
         var isStarved = Starvation > TimeSpan.Zero || _machine.IsBacklogged;
         var hints = (Waiters.IsEmpty ? MemberHints.CommitCanWait : 0) | (isStarved ? MemberHints.Starved : 0);
         return IsAnswer(message) ? message with { Hints = (byte)((MemberHints)message.Hints | hints | Departure.ToHints()) } : message;
     }
 
     /// <summary>
-    /// Transfers the leadership if the thread pool has run no work for long. Such a leader still sends heartbeats, so no election would
-    /// replace it. But new connections, timers and snapshots need the pool.
+    /// Transfers the leadership if the thread pool has run no work for a long time. A starved leader still sends heartbeats, so no election
+    /// would replace it. But new connections, timers and snapshots need the pool.
     /// </summary>
     private void HandOverIfStarved()
     {

@@ -19,8 +19,8 @@ namespace Wetware.Host.Consensus;
 internal sealed class RaftGroups
 {
     /// <summary>
-    /// The number of ticks that a group still gets after it has gone to sleep (become quiescent: idle and without heartbeats). It uses them
-    /// to free its log and memory. Afterwards, the Raft loop skips the group until it wakes.
+    /// The number of ticks that a group still gets after it has gone to sleep (become quiescent: idle and without heartbeats). The group
+    /// uses these ticks to shorten its log and free memory. Afterwards, the Raft loop skips the group until it wakes.
     /// </summary>
     private const int SleepTicksMax = 450;
 
@@ -48,7 +48,7 @@ internal sealed class RaftGroups
         _changed.Raise();
     }
 
-    /// <summary>Removes a group that has no work in progress. Must be called from an event on the Raft loop.</summary>
+    /// <summary>Removes a group that has no work in progress. Must be called while the Raft loop handles an event.</summary>
     public void Remove(RaftGroup group)
     {
         Invariant.Check(group.IsAtRest);
@@ -136,7 +136,7 @@ internal sealed class RaftGroups
             slot.Group.Pump(ref effort, now, holdsApply);
         }
 
-        // Sent before the log is written, so that the peers and the disk work at the same time.
+        // The messages are sent before the log is written, so that the peers and the disk work at the same time.
         queues.Flush();
         return log.Pump();
     }

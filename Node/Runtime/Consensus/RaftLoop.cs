@@ -90,7 +90,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     public IEnumerable<GroupStatus> Status =>
         _groups.All.Select(static group => group.Status).Where(static (status, i) => i == 0 || status.Voters.Contains(status.Node));
 
-    /// <summary>The groups. Only the Raft loop can add or remove one after the start.</summary>
+    /// <summary>The Raft groups of this node. After <c>Start</c>, only code on the Raft loop may add or remove one.</summary>
     public RaftGroups Groups => _groups;
 
     /// <summary>The error message that callers get after the Raft loop has ended.</summary>
@@ -139,7 +139,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     public RaftGroup? Find(GroupId group) => _groups.Find(group);
 
-    /// <summary>Posts an event to the Raft loop, and runs that loop if it is idle.</summary>
+    /// <summary>Posts an event to the Raft loop. If the loop is idle, the calling thread runs its next turns.</summary>
     /// <param name="happened">The event.</param>
     /// <param name="turnsMax">The maximum number of turns that the calling thread may run.</param>
     /// <returns>False if the Raft loop has ended.</returns>
@@ -184,12 +184,12 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         return watch.End(await outcome.ConfigureAwait(false));
     }
 
-    /// <summary>Creates a proposal.</summary>
+    /// <summary>Creates a proposal without posting it. Returns the task of its outcome.</summary>
     /// <param name="group">The group.</param>
     /// <param name="command">The command.</param>
     /// <param name="timeout">The time after which the outcome is unknown.</param>
     /// <param name="recipient">Gets the reply.</param>
-    /// <param name="arrived">The event for <see cref="Propose"/>; null if the command is refused.</param>
+    /// <param name="arrived">The event for <see cref="Propose"/>; null if the command is refused or dropped at once.</param>
     public ValueTask<Outcome> Prepare(
         GroupId group,
         ReadOnlyMemory<byte> command,
@@ -237,8 +237,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     }
 
     /// <summary>Waits until this replica can answer linearizably, and runs an action on the Raft loop at that moment.</summary>
-    /// <returns>The index of the state.</returns>
-    /// <exception cref="WetwareException">No leader confirmed it in time.</exception>
+    /// <returns>The read index: the replica has applied at least the entries up to it.</returns>
+    /// <exception cref="WetwareException">No leader confirmed the read in time.</exception>
     public Task<LogIndex> ReadAsync(GroupId group, TimeSpan timeout, Action? onLoop)
     {
         var read = new LinearizableRead(deadline: 0) { OnLoop = onLoop };
@@ -314,8 +314,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     public void Dispose() => _loop.Dispose();
 
     /// <summary>
-    /// Waits a moment before a turn. Callers that have just received their outcomes are about to propose again, and a turn for a few of
-    /// them costs as much as one for a hundred. Only the Raft loop's own thread waits, because it has no other work.
+    /// Waits a moment before a turn. Callers that have just received their outcomes are about to propose again, and a turn for a few
+    /// proposals costs as much as a turn for a hundred. Only the Raft loop's own thread waits, because it has no other work.
     /// </summary>
     void ILoopBody<RaftEvent>.BeforeTurn(bool isOwnThread)
     {

@@ -55,7 +55,8 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
     public Task MembersChanged => _membersChanged.Next;
 
     /// <summary>
-    /// Cancelled when the leader or the term changes. To wait for the leader, read this property first, then the leader, and then wait.
+    /// Cancelled when the leader or the term changes. Read this token before reading the leader from the status. Otherwise, a change
+    /// between the two reads would be missed.
     /// </summary>
     public CancellationToken Leadership => _leadership.Token;
 
@@ -65,7 +66,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
     /// <summary>Called with the applied index in a heartbeat of the leader.</summary>
     public void Hear(LogIndex applied) => _goal = _goal?.Term == node.HardState.Term ? _goal : (node.HardState.Term, applied);
 
-    /// <summary>Updates the status from the Raft core and the state machine, and signals the waiters if it has changed.</summary>
+    /// <summary>Updates the status from the Raft core and the replicated state, and signals the waiters if it has changed.</summary>
     public void Publish(LogIndex applied, Term appliedTerm, bool serves, DigestState digests)
     {
         var before = Topology;
@@ -116,7 +117,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
         }
 
         TellOfRepair();
-        // Callers that read the status from here on see the new one.
+        // The status is already set, so the waiters that this wakes read the new one.
         _changed.Raise();
         if (before.Leader != soft.Leader || before.Term != now.Term || before.Voters != now.Voters || before.Learners != now.Learners)
         {

@@ -7,7 +7,8 @@ internal static class Limits
     public const int NamespaceCharsMax = 64;
 
     /// <summary>
-    /// The maximum length of one "key=value" label, in characters. Every heartbeat contains the labels and must fit in a datagram.
+    /// The maximum length of one "key=value" label, in characters. Every gossip heartbeat contains the node's labels, and must fit in a
+    /// datagram.
     /// </summary>
     public const int MetaCharsMax = 256;
 }

@@ -9,7 +9,7 @@ namespace Wetware.Host.Replication;
 /// concurrent use.
 /// </summary>
 /// <param name="budget">The memory of the node.</param>
-/// <param name="memory">Explains an alarm of this node.</param>
+/// <param name="memory">Provides the error message when a command is refused because of a memory alarm.</param>
 /// <param name="alarms">Returns the memory alarms that members of a Raft group have raised.</param>
 internal sealed class CommandBudget(MemoryBudget budget, StateMemory memory, Func<Core.GroupId, MemoryAlarms> alarms)
 {

@@ -5,9 +5,9 @@ using Wetware.Host.Platform.Budget;
 namespace Wetware.Host.Replication;
 
 /// <summary>
-/// Limits the bytes of the in-flight commands of all sessions. Each session has one limiter, in which its commands wait in order. A command
-/// that waits is charged to its connection, and ends with it. A command in flight is copied for the log and for each member, and outlives
-/// its connection. Safe for concurrent use.
+/// Limits the bytes of the in-flight commands of all sessions. Each session has one limiter, in which its commands wait in order. A waiting
+/// command counts towards the memory quota of its connection, and ends with that connection. A command in flight needs this separate limit,
+/// because it is copied for the log and for each member, and outlives its connection. Safe for concurrent use.
 /// </summary>
 /// <param name="shared">From <see cref="NewShared"/>, for all sessions of a node.</param>
 // The class need not be disposable: its semaphore has no wait handle, and so no resources to release.

@@ -14,9 +14,9 @@ using Wetware.Rpc;
 namespace Wetware.Host.Replication;
 
 /// <summary>
-/// Sends commands from this node to the leader, in the order of their arrival. Commands that arrive while several requests are in progress
-/// share the next one. A request is cancelled when the leader changes, because a frozen or disconnected leader answers late or never. Safe
-/// for concurrent use.
+/// Sends commands from this node to the leader, in the order of their arrival. Commands that arrive while the maximum number of requests is
+/// in flight share the next request. A request is cancelled when the leader changes, because a frozen or disconnected leader answers late
+/// or never. Safe for concurrent use.
 /// </summary>
 /// <param name="group">The group.</param>
 /// <param name="pool">The connections to other nodes.</param>

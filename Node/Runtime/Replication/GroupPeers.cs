@@ -12,7 +12,7 @@ using Wire = Wetware.Protocol.Wire;
 namespace Wetware.Host.Replication;
 
 /// <summary>Calls other members about their replicas. Safe for concurrent use.</summary>
-/// <param name="health">The replicas of this node.</param>
+/// <param name="health">Provides the status of this node's own replicas.</param>
 /// <param name="first">Raft group 1, which contains all members.</param>
 /// <param name="pool">The connections to other nodes.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
@@ -23,7 +23,7 @@ internal sealed class GroupPeers(
     Func<NodeId, (PeerId Peer, IReadOnlyList<Multiaddr> Addresses)?> find
 )
 {
-    /// <summary>The timeout of a small call to a member. Then it counts as silent, and another one is asked.</summary>
+    /// <summary>The timeout of a small call to a member. After it, the member counts as silent, and another member is asked.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <summary>

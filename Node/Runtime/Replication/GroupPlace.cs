@@ -42,11 +42,11 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     public IReadOnlySet<NodeId> ReadySpares { get; init; } = ImmutableHashSet<NodeId>.Empty;
 
     /// <summary>
-    /// Whether every member that has the group's state machine, and no vote, should keep a replica as a spare. Not stored.
+    /// Whether every member that has the code of the group's state machine, and no vote, should keep a replica as a spare. Not stored.
     /// </summary>
     public bool KeepsSpares { get; init; }
 
-    /// <summary>An index of the group's log at which the last move had ended; zero until the group has had a leader.</summary>
+    /// <summary>An index of the group's log by which the last move had ended; zero until the group has had a leader.</summary>
     public LogIndex Settled { get; init; }
 
     /// <summary>
@@ -69,7 +69,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// <summary>Whether an operator has chosen the members.</summary>
     public bool IsPinned { get; init; }
 
-    /// <summary>The revision of the entry; zero for a new one.</summary>
+    /// <summary>The revision of this entry in the placement directory; zero if it is not stored yet.</summary>
     public ulong Revision { get; init; }
 
     /// <summary>Whether the group has no leader at the moment. Not stored.</summary>
@@ -153,7 +153,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
 
     /// <summary>
     /// Returns a copy with <c>Hosts</c> set to the members that have the code of the group's state machine. <c>hosts</c> is null for a
-    /// group without an application state machine.
+    /// group that runs no state machine of the application.
     /// </summary>
     public GroupPlace WithHosts(IReadOnlySet<NodeId>? hosts, int level) =>
         this with
@@ -192,7 +192,9 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
         return this with { Settled = index, Leaving = [], Coming = [] };
     }
 
-    /// <summary>Begins the next epoch on one member. Clients cannot reach the group until it is founded again.</summary>
+    /// <summary>
+    /// Begins the next epoch, with <c>founder</c> as the only voter. Clients cannot reach the group until it is founded again.
+    /// </summary>
     public GroupPlace RecoverAt(NodeId founder, bool isEmptied) =>
         new(Id, Replicas, [founder])
         {

@@ -13,8 +13,8 @@ internal sealed class GroupRelay(GroupRouter router, GroupPeers peers, TimeSpan 
 {
     /// <summary>
     /// The maximum total bytes of relayed long polls that wait at other members. They share connections with Raft messages, so further long
-    /// polls queue on this node. After <see cref="RoomMillisecondsMax"/>, such a request is sent as a plain query, so that it still sees
-    /// new data.
+    /// polls queue on this node. After <see cref="RoomMillisecondsMax"/>, a queued long poll is sent as a plain query without a wait, so
+    /// that it still sees new data.
     /// </summary>
     private const long WaitingBytesMax = 4 << 20;
 
@@ -24,8 +24,8 @@ internal sealed class GroupRelay(GroupRouter router, GroupPeers peers, TimeSpan 
     private const int WaitBytes = 2 << 10;
 
     /// <summary>
-    /// For each group, the position of the replica that is asked next. It advances after a failure, and returns to the first when the
-    /// group's placement changes.
+    /// For each group, the position in <c>GroupPlace.Holders</c> of the member that is asked next. It advances after a failure, and is
+    /// reset to zero when the group's placement changes.
     /// </summary>
     private readonly ConcurrentDictionary<GroupId, (ulong Revision, int Holder, int Failures)> _cursors = new();
 
@@ -57,7 +57,7 @@ internal sealed class GroupRelay(GroupRouter router, GroupPeers peers, TimeSpan 
         }
 
         // A request is normally given up when its member misses a liveness check. Once all members have failed, they are probably slow and
-        // not frozen, so it waits for its full timeout.
+        // not frozen, so the request waits for its full timeout.
         var isPatient = failures >= holders.Length;
         var sending = holders[at] == peers.Self ? router.ServeAsync(request, stop) : CallAsync(holders[at], request, isPatient, stop);
         var outcome = await sending.ConfigureAwait(false);

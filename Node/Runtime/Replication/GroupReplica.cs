@@ -12,8 +12,9 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Replication;
 
 /// <summary>
-/// Gives the state machines of a Raft group access to this node's replica: it sends a command to the leader, and confirms that the local
-/// state is current for a read. It does not parse commands, and never retries one. Safe for concurrent use.
+/// Gives the services of a Raft group (its queues, and an application's state machine) access to this node's replica. It sends a command to
+/// the leader, and confirms that the local state is current for a read. It does not parse commands, and never retries one. Safe for
+/// concurrent use.
 /// </summary>
 internal sealed class GroupReplica : ICommandTarget, IDisposable
 {
@@ -75,7 +76,10 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
     /// <summary>Runs an action on the Raft loop, unless that loop has ended.</summary>
     public void Post(Action action) => _ = Loop.Post(new RaftEvent(RaftEventKind.Call, Group.Id) { Subject = action });
 
-    /// <exception cref="WetwareException">The state of this replica is not that of the cluster.</exception>
+    /// <exception cref="WetwareException">
+    /// This replica refuses requests, because it has diverged from the others, was removed, or belongs to a cluster that a recovery has
+    /// replaced.
+    /// </exception>
     public void RequireServing()
     {
         if (Group.Refusal is { } refusal)

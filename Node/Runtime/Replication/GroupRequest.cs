@@ -2,25 +2,27 @@ using Wetware.Core;
 
 namespace Wetware.Host.Replication;
 
-/// <summary>A request to a state machine of a group. The caller's rights have already been checked.</summary>
+/// <summary>
+/// A request to the queues and keys of a group, or to its application's state machine. The caller's rights have already been checked.
+/// </summary>
 /// <param name="Group">The group.</param>
 /// <param name="Kind">The kind.</param>
 /// <param name="Bytes">The command or query.</param>
 internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, ReadOnlyMemory<byte> Bytes = default)
 {
-    /// <summary>The longest wait, after which a client has to ask again.</summary>
+    /// <summary>The longest wait of a long poll. A longer wait is shortened to this, and the client then has to ask again.</summary>
     private const uint WaitMillisecondsMax = 60_000;
 
     /// <summary>The id of the object that a long poll waits on, such as a queue.</summary>
     public uint Subject { get; init; }
 
-    /// <summary>In a wait for an offset: that offset.</summary>
+    /// <summary>For <c>RequestKind.AwaitOffset</c>: the offset in the queue that the request waits for.</summary>
     public ulong Offset { get; init; }
 
     /// <summary>
     /// In a wait for a ready message: whether to wait for a message in a lane (a separately scheduled part of a queue, such as one host's
-    /// URLs in a crawl) that has no leased message. It travels in <see cref="Offset"/>, which a member before version 0.3.1 ignores: that
-    /// member waits for any message.
+    /// URLs in a crawl) that has no leased message. This flag is stored in <see cref="Offset"/>, which a member before version 0.3.1
+    /// ignores: that member waits for any message.
     /// </summary>
     public bool WantsIdleLane
     {

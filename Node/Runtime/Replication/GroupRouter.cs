@@ -13,7 +13,9 @@ namespace Wetware.Host.Replication;
 /// <summary>Sends each request to this node's replica of its group, or else to a member that has one. Safe for concurrent use.</summary>
 internal sealed class GroupRouter : IGroupRouter
 {
-    /// <summary>How long the node's own commands are retried. After that, the sender gets the failure.</summary>
+    /// <summary>
+    /// How long <c>SendAsync</c>, which the node uses for its own commands, retries a command. After that, the sender gets the failure.
+    /// </summary>
     private static readonly TimeSpan s_commandRetriesMax = TimeSpan.FromSeconds(0.5);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
@@ -130,8 +132,8 @@ internal sealed class GroupRouter : IGroupRouter
 
     private async Task<Outcome> LocateAndSendAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
-        // The first request waits for a current directory. Members that were away while their group was recovered can elect a leader among
-        // themselves, and commands sent to it would be lost.
+        // The first request of this process waits for a linearizable read of the placement directory. Members that were away while their
+        // group was recovered can elect a leader among themselves, and commands sent to it would be lost.
         _informed ??= _places.ReadAsync().WaitAsync(GroupPeers.Patience, Time, CancellationToken.None);
         await _informed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

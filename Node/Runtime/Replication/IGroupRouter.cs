@@ -4,7 +4,7 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Replication;
 
-/// <summary>Routes requests to the state machines of all Raft groups, wherever their replicas are. Safe for concurrent use.</summary>
+/// <summary>Routes requests to all Raft groups, wherever their replicas are. Safe for concurrent use.</summary>
 internal interface IGroupRouter
 {
     /// <summary>The clock of the node.</summary>

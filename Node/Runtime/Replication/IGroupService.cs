@@ -3,11 +3,15 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Replication;
 
-/// <summary>Serves the requests for one state machine of a group, through this node's replica. Safe for concurrent use.</summary>
+/// <summary>
+/// Serves the requests for one part of a group's replicated state, through this node's replica: either the queues and keys, or the
+/// application's state machine. Safe for concurrent use.
+/// </summary>
 internal interface IGroupService
 {
     /// <summary>
-    /// Whether the local state machine is stopped, slow or possibly diverged, so that other members should be asked first.
+    /// Whether the application's state machine on this node is stopped, slow or possibly diverged, so that other members should be asked
+    /// first.
     /// </summary>
     bool IsDown => false;
 
@@ -15,8 +19,8 @@ internal interface IGroupService
     bool IsAboutReplica(in GroupRequest request) => false;
 
     /// <summary>
-    /// Makes one attempt. The outcome is <c>Dropped</c> if another member should be asked. Its bytes and the recipient's buffer are
-    /// borrowed until the task ends.
+    /// Makes one attempt to serve a request. The outcome is <c>Dropped</c> if another member should be asked. The request's bytes and the
+    /// recipient's buffer are borrowed until the task ends.
     /// </summary>
     ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop);
 

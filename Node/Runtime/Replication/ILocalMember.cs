@@ -16,7 +16,7 @@ namespace Wetware.Host.Replication;
 /// </summary>
 internal interface ILocalMember
 {
-    /// <summary>This node as a member. Its number depends on the data folder.</summary>
+    /// <summary>This node as a member. With a new data folder, the node has a different member number.</summary>
     MemberInfo Self { get; }
 
     /// <summary>Whether this node has never been a member of a cluster.</summary>
@@ -41,7 +41,7 @@ internal interface ILocalMember
 
     SnapshotStore Snapshots { get; }
 
-    /// <summary>Provides copies of the state.</summary>
+    /// <summary>Provides snapshots of the groups for backups.</summary>
     Backups Backups { get; }
 
     /// <summary>The connections to other members.</summary>

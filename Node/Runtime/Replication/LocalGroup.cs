@@ -2,8 +2,8 @@ using Wetware.Host.Consensus;
 
 namespace Wetware.Host.Replication;
 
-/// <summary>This node's replica of a group, with its state machines.</summary>
-/// <param name="Replica">Replicates the commands of both.</param>
+/// <summary>This node's replica of a group, with the services for its queues and keys and for the application's state machine.</summary>
+/// <param name="Replica">Replicates the commands of both services.</param>
 /// <param name="BuiltIn">Serves <see cref="RequestTarget.BuiltIn"/>.</param>
 /// <param name="Application">
 /// Serves <see cref="RequestTarget.Application"/>; null in group 1, where such requests are malformed.

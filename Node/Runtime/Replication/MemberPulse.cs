@@ -31,7 +31,7 @@ internal sealed class MemberPulse(Func<TimeSpan, Task> ask, TimeProvider time)
     public bool IsSilent => Volatile.Read(ref _silentAt) is > 0 and var at && time.GetElapsedTime(at) < s_avoided;
 
     /// <summary>Called before a request. Call <see cref="Leave"/> after it.</summary>
-    /// <returns>Canceled if the member misses a check.</returns>
+    /// <returns>A token that is cancelled if the member misses a liveness check.</returns>
     public CancellationToken Enter()
     {
         lock (_gate)

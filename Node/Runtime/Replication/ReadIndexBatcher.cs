@@ -17,8 +17,8 @@ internal sealed class ReadIndexBatcher(Action<PendingRead, TimeSpan> read, TimeS
     : Batcher<ReadIndexBatcher.Query>
 {
     /// <summary>
-    /// A ReadIndex round that takes longer may be lost, or the leader is far away. New queries then start another round without waiting for
-    /// it.
+    /// If a ReadIndex round takes longer than this, its messages may be lost, or the leader is far away. New queries then start another
+    /// round without waiting for it.
     /// </summary>
     private static readonly TimeSpan s_overdue = TimeSpan.FromMilliseconds(10);
 

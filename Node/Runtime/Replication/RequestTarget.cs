@@ -1,9 +1,9 @@
 namespace Wetware.Host.Replication;
 
-/// <summary>The state machines that share the log of a group.</summary>
+/// <summary>The two parts of a group's replicated state, which share its log.</summary>
 internal enum RequestTarget
 {
-    /// <summary>The machine for queues and keys, which every group has.</summary>
+    /// <summary>The queue state (queues and keys), which every group has.</summary>
     BuiltIn,
 
     /// <summary>The state machine that an application has registered, if the group has one.</summary>

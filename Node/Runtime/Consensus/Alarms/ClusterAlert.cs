@@ -14,7 +14,7 @@ internal sealed class ClusterAlert
     /// <summary>On a follower: whether the alert was set in the leader's last heartbeat.</summary>
     public bool IsHeard { get; set; }
 
-    /// <summary>Called on the Raft loop when the alert begins.</summary>
+    /// <summary>Raised on the Raft loop when <c>IsRaised</c> changes from false to true.</summary>
     public event Action? Raised;
 
     /// <summary>Updates the alert at a tick of the Raft loop.</summary>

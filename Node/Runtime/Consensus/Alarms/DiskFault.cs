@@ -7,7 +7,7 @@ internal enum DiskFault : byte
 {
     None = 0,
 
-    /// <summary>There is no more space, except for a reserve.</summary>
+    /// <summary>The disk has no more space, except for a reserve for commands that remove data.</summary>
     Full = 1,
 
     /// <summary>A write takes too long.</summary>

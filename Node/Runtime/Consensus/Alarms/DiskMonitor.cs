@@ -3,7 +3,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Consensus.Alarms;
 
-/// <summary>Detects that the log's disk is full or that a write hangs. Used by the Raft loop, except for its properties.</summary>
+/// <summary>
+/// Detects that the log's disk is full or that a write hangs. Owned by the Raft loop, but any thread can read the properties.
+/// </summary>
 internal sealed class DiskMonitor(ILogger logger)
 {
     /// <summary>

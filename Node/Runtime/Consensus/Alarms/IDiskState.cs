@@ -11,7 +11,7 @@ internal interface IDiskState
     /// <summary>Why commands cannot be written to the disk now. Safe for concurrent use.</summary>
     DiskFault Trouble => DiskFault.None;
 
-    /// <summary>Bytes that can still be written if the disk is full.</summary>
+    /// <summary>The bytes that the log can still write to its reserved space when the disk is full.</summary>
     long ReserveBytes => 0;
 
     /// <inheritdoc cref="LogRoom.IsCramped"/>

@@ -1,6 +1,6 @@
 namespace Wetware.Host.Consensus.Alarms;
 
-/// <summary>The memory of a state machine, in bytes.</summary>
+/// <summary>The memory that the replicated state of one group uses, in bytes.</summary>
 /// <param name="Needed">Its keys and the index of its messages.</param>
 /// <param name="Packed">The queues that hold the known and waiting URLs of crawls (their frontiers).</param>
 /// <param name="Held">Its total memory, including caches and free blocks.</param>

@@ -8,9 +8,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Consensus.Alarms;
 
 /// <summary>
-/// Tracks the memory of a node's state machines, and raises an alarm before it runs out. A committed command cannot be refused, so one that
-/// adds too much data would exhaust the memory of all members at once. Therefore, all nodes refuse to propose commands that add data to a
-/// group in which any member has an alarm. Safe for concurrent use.
+/// Tracks the memory of the replicated states of a node's groups, and raises an alarm before that memory runs out. A committed command
+/// cannot be refused, so one that adds too much data would exhaust the memory of all members at once. Therefore, all nodes refuse to
+/// propose commands that add data to a group in which any member has an alarm. Safe for concurrent use.
 /// </summary>
 internal sealed class StateMemory(MemoryBudget budget)
 {
@@ -22,8 +22,8 @@ internal sealed class StateMemory(MemoryBudget budget)
     private const long CrawlReserveBytes = 128 << 20;
 
     /// <summary>
-    /// While crawls have data, clients are refused once the index and the crawl frontiers together exceed this many eighths of their limit.
-    /// So clients are stopped before the crawls are.
+    /// While crawls have data, clients are refused once the index (keys and the index of messages) and the crawl frontiers together exceed
+    /// this many eighths of <c>_crawlBytesMax</c>. So clients are stopped before the crawls are.
     /// </summary>
     private const int ClientsEighthsMax = 7;
 
@@ -75,7 +75,7 @@ internal sealed class StateMemory(MemoryBudget budget)
         Volatile.Read(ref _heldBytes) > _heldBytesMax
         || (Volatile.Read(ref _packedBytes) > 0 && BytesWithCrawls > _crawlBytesMax / 8 * ClientsEighthsMax);
 
-    /// <summary>Whether a machine's crawl frontiers are so large that a snapshot cannot be loaded while they are still in memory.</summary>
+    /// <summary>Whether a group's crawl frontiers are so large that a snapshot cannot be loaded while they are still in memory.</summary>
     public bool LacksRoomBeside(MemoryUse use) => use.Packed > _crawlBytesMax / 4;
 
     /// <summary>Refuses a client's command if there is an alarm.</summary>
@@ -89,7 +89,7 @@ internal sealed class StateMemory(MemoryBudget budget)
         }
     }
 
-    /// <summary>Called when the memory of a machine has changed.</summary>
+    /// <summary>Called when the memory of a group's replicated state has changed.</summary>
     public void Change(MemoryUse before, MemoryUse now)
     {
         Invariant.Check(Interlocked.Add(ref _bytes, now.Needed - before.Needed) >= 0);

@@ -3,8 +3,8 @@ using Wetware.Core.Threading;
 namespace Wetware.Host.Consensus.Alarms;
 
 /// <summary>
-/// Measures for how long the thread pool has run no new work, because the application blocks all its threads. It sends a probe only while
-/// other work waits, so an idle pool is not woken. Owned by the Raft loop.
+/// Measures for how long the thread pool has run no new work, because the application blocks all its threads. It queues a probe (an empty
+/// work item) only while other work waits, so an idle pool is not woken. Owned by the Raft loop.
 /// </summary>
 internal sealed class ThreadPoolMonitor : IWorkItem
 {

@@ -22,7 +22,8 @@ internal sealed class TurnWatchdog(ILogger logger)
     private long _turns;
     private long _running;
 
-    // Check writes these: the turn that it has found last, how often, and the turn that it has reported as blocked.
+    // The method Check writes these: the turn that it found last, how many times in a row it found that turn, and the turn that it has
+    // reported as blocked.
     private long _found;
     private int _checks;
     private long _blocked;

@@ -5,7 +5,8 @@ namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
 /// Starts an election without waiting for its timeout, when the leader's process has ended. The voters take turns, so that they do not
-/// split the vote. A wrong report does no harm: members that still hear the leader refuse the pre-vote. Owned by the Raft loop.
+/// split the vote. A false report that the leader is down does no harm: members that still hear the leader refuse the pre-vote. Owned by
+/// the Raft loop.
 /// </summary>
 internal sealed class EarlyElection(GroupId group, RawNode node)
 {
@@ -32,8 +33,8 @@ internal sealed class EarlyElection(GroupId group, RawNode node)
         _asked = (request, TicksPerRank);
         if (_ticksLeft > 0 && _isSecond && node.HardState.Term == _term && request.Index < node.LastIndex)
         {
-            // This member is the second candidate, and its log is longer than the first one's. It cannot vote for the first, so it
-            // campaigns at once.
+            // This member is second in line to campaign, and its log is longer than that of the first candidate. It cannot vote for that
+            // candidate, so it campaigns at once.
             _ticksLeft = 0;
             node.Campaign();
         }

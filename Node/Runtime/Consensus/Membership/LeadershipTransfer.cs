@@ -9,8 +9,8 @@ namespace Wetware.Host.Consensus.Membership;
 internal sealed class LeadershipTransfer(RawNode node, IDiskState log, Members members)
 {
     /// <summary>
-    /// The backoff after a failed transfer. It applies only within its term, so a member that is elected again can transfer its leadership
-    /// at once.
+    /// The backoff after a failed transfer. It applies only within the term in which the transfer began, so a member that is elected again
+    /// can transfer its leadership at once.
     /// </summary>
     private (Term Term, int Ticks) _backoff;
 

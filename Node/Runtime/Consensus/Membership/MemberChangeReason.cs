@@ -3,7 +3,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// <summary>Why a leader changes the members automatically.</summary>
 internal enum MemberChangeReason
 {
-    /// <summary>There are enough learners for more voters.</summary>
+    /// <summary>Enough learners have caught up to raise the number of voters.</summary>
     Growth,
 
     /// <summary>A member has been silent for too long.</summary>

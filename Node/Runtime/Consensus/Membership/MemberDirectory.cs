@@ -13,8 +13,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// The identities and addresses of a group's members, as recorded by its configuration changes. Replicated together with the state machine.
-/// Changed only by the Raft loop, in log order. Reading is safe for concurrent use.
+/// The identities and addresses of a group's members, as recorded by its configuration changes. Snapshots store it together with the
+/// replicated state. Changed only by the Raft loop, in log order. Reading is safe for concurrent use.
 /// </summary>
 internal sealed class MemberDirectory
 {
@@ -26,7 +26,7 @@ internal sealed class MemberDirectory
     private volatile Multiaddr[] _places = [];
 
     /// <summary>The directory of a new group with a new history id (see <c>History</c>) and one member.</summary>
-    /// <param name="self">The member.</param>
+    /// <param name="self">The only member.</param>
     /// <param name="former">The directory of the group that the new one continues; null if there is none.</param>
     public static MemberDirectory Found(MemberInfo self, MemberDirectory? former = null)
     {
@@ -70,7 +70,7 @@ internal sealed class MemberDirectory
     /// </summary>
     public IReadOnlyList<Multiaddr> Places => _places;
 
-    /// <summary>The terms of the applied entries. Must be used on the Raft loop.</summary>
+    /// <summary>The recent terms of the applied entries, each with its first index. Must be used on the Raft loop.</summary>
     public TermHistory Terms { get; set; } = new([]);
 
     public MemberInfo? Find(NodeId node) => _members.GetValueOrDefault(node);
@@ -93,7 +93,7 @@ internal sealed class MemberDirectory
         );
     }
 
-    /// <summary>Applies a committed configuration change to a core, and to this directory.</summary>
+    /// <summary>Applies a committed configuration change to a Raft core, and to this directory.</summary>
     public void Apply(in Entry entry, RawNode node)
     {
         if (!ConfChangeV2.TryDecode(entry, out var change) || node.ApplyConfChange(change) is not null)
@@ -126,7 +126,10 @@ internal sealed class MemberDirectory
     /// <summary>Whether an operator has removed the member, so that it must not be admitted automatically.</summary>
     public bool IsRetired(NodeId node) => Array.IndexOf(_retired, node) >= 0;
 
-    /// <summary>The names of the nodes that an operator has drained or removed, unless they have returned with another data folder.</summary>
+    /// <summary>
+    /// The names of the nodes that an operator has drained (told to give up their votes) or removed, unless they have returned with another
+    /// data folder.
+    /// </summary>
     public HashSet<string> ListLeaving()
     {
         var members = Members.ToLookup(static member => member.IsDrained, static member => member.Node);
@@ -236,7 +239,7 @@ internal sealed class MemberDirectory
     }
 
     /// <summary>Returns the size of the output of <see cref="Save"/>, given its first four bytes.</summary>
-    /// <exception cref="InvalidDataException">They are cut short.</exception>
+    /// <exception cref="InvalidDataException">There are fewer than four bytes.</exception>
     public static long SavedBytes(ReadOnlySpan<byte> start) =>
         BinaryPrimitives.TryReadUInt32LittleEndian(start, out var length)
             ? sizeof(int) + (long)length
@@ -244,7 +247,9 @@ internal sealed class MemberDirectory
 
     /// <summary>Reads the output of <see cref="Save"/> from the start of a snapshot.</summary>
     /// <param name="bytes">The snapshot.</param>
-    /// <param name="rest">The bytes after it, to be disposed of instead of <paramref name="bytes"/>.</param>
+    /// <param name="rest">
+    /// The rest of the snapshot after that output. The caller must dispose of it instead of <paramref name="bytes"/>.
+    /// </param>
     /// <exception cref="InvalidDataException">The bytes are truncated.</exception>
     public static byte[] Cut(IStoredBytes bytes, out IStoredBytes rest)
     {

@@ -25,9 +25,9 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
     }
 
     /// <summary>
-    /// Returns the member number of a peer with a data folder: five bytes from the end of its id, which come from a hash or a public key,
-    /// and three bytes of the folder's incarnation, a random number that is chosen when its log is created. With another folder, the peer
-    /// is another member, because it has forgotten its Raft votes and acknowledged entries.
+    /// Returns the member number of a peer with a data folder: five bytes from the end of the peer id, which come from a hash or a public
+    /// key, and three bytes of the folder's incarnation, a random number that is chosen when its log is created. With another folder, the
+    /// peer is another member, because it has forgotten its Raft votes and acknowledged entries.
     /// </summary>
     public static NodeId NodeOf(in PeerId peer, ulong incarnation)
     {

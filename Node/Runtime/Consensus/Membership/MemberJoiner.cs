@@ -21,7 +21,9 @@ namespace Wetware.Host.Consensus.Membership;
 /// <param name="dialer">Opens connections to other nodes.</param>
 /// <param name="learn">Fetches from a member what this node must know before it joins, such as revocations and the policy.</param>
 /// <param name="report">Receives why this node is not a member or has no leader; null when it is a member with a leader.</param>
-/// <param name="isExplained">Whether the node already tells an operator why it is not a member or has no leader.</param>
+/// <param name="isExplained">
+/// Returns whether another health condition already explains why this node is not a member or has no leader.
+/// </param>
 /// <param name="logger">The log.</param>
 /// <param name="time">The clock of the node.</param>
 internal sealed class MemberJoiner(
@@ -45,7 +47,8 @@ internal sealed class MemberJoiner(
     private static readonly TimeSpan s_refusedPauseMax = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// After this many rounds in which no answering node knows a leader, that is logged. An ordinary election ends sooner.
+    /// After this many rounds in a row in which no answering node knows a leader, this node logs that the cluster has none. An ordinary
+    /// election ends sooner.
     /// </summary>
     private const int UnledRoundsMax = 5;
 
@@ -78,7 +81,9 @@ internal sealed class MemberJoiner(
     private readonly LogThrottle _reasons = new(linesAtOnce: 5, secondsEach: 60, time);
     private bool _isVoteTold;
 
-    /// <summary>Returns whether a voter is known not to run. Only then does it help to start voters again.</summary>
+    /// <summary>
+    /// Returns whether a voter is known not to run. Only then is the operator advised to restart voters when there is no leader.
+    /// </summary>
     public Func<bool> IsVoterStopped { get; init; } = static () => true;
 
     /// <summary>Why a removed node is not admitted.</summary>
@@ -102,8 +107,8 @@ internal sealed class MemberJoiner(
     /// <param name="addresses">The addresses to ask.</param>
     /// <param name="find">Returns the addresses of a member.</param>
     /// <param name="isExpected">
-    /// Returns whether members have found this node by themselves. Then it needs none of the addresses. The argument says whether the node
-    /// gives up otherwise.
+    /// Returns whether members have found this node by themselves. Then it needs none of the addresses. The argument is true in the last
+    /// round, in which a false result makes this node give up.
     /// </param>
     /// <param name="timeout">The longest time to wait.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -335,8 +340,8 @@ internal sealed class MemberJoiner(
     private bool IsMember => group.Status is var status && (status.Voters.Contains(self.Node) || status.Learners.Contains(self.Node));
 
     /// <summary>
-    /// Asks one node to admit this one. Also returns the addresses that this node gives for its leader, because gossip does not reach a
-    /// node that others cannot connect to.
+    /// Asks one node to admit this one. Also returns the addresses that the asked node gives for its leader, because gossip does not reach
+    /// a node that others cannot connect to.
     /// </summary>
     private async Task<(NodeId Leader, string? Note, bool IsRemoved, Multiaddr[] Named)> AskAtAsync(
         Dialer dialer,

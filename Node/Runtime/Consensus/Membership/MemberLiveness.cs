@@ -32,8 +32,8 @@ internal sealed class MemberLiveness(GroupId group, RawNode node, ILogger logger
     public Departure DepartureOf(NodeId member) => member == node.Id ? _own : _departures.GetValueOrDefault(member);
 
     /// <summary>
-    /// Records whether a member says that it is stopping. Each of its answers repeats that, so a new leader learns it, and the first answer
-    /// after a restart clears it.
+    /// Records whether a member says that it is stopping. The member repeats that in each answer to the leader, so a new leader learns it,
+    /// and the first answer after a restart clears it.
     /// </summary>
     public void Hear(NodeId member, Departure departure)
     {

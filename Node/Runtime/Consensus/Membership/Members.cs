@@ -121,7 +121,7 @@ internal sealed class Members
         return [.. config.Voters.Union(config.VotersOutgoing).Union(config.Learners).Order().Select(id => Describe(id, tick))];
     }
 
-    /// <summary>Applies a committed configuration change, and its data about the member.</summary>
+    /// <summary>Applies a committed configuration change, and records the identity and addresses that it carries for a member.</summary>
     public void Apply(in Entry entry)
     {
         _directory.Apply(entry, _node);

@@ -108,7 +108,7 @@ internal sealed class MembershipPlanner(
     public static ConfChangeV2 Exchange(NodeId voter, NodeId learner) =>
         new(ConfChangeTransition.Auto, [new(ConfChangeType.AddNode, learner), new(ConfChangeType.AddLearnerNode, voter)], default);
 
-    /// <summary>Creates a change of one member, with its data.</summary>
+    /// <summary>Creates a change of one member. The change carries <c>info</c>, if given, as its context.</summary>
     public static ConfChangeV2 Change(ConfChangeType type, NodeId member, MemberInfo? info = null) =>
         new(ConfChangeTransition.Auto, [new ConfChangeSingle(type, member)], info?.Encode() ?? default);
 
@@ -180,8 +180,8 @@ internal sealed class MembershipPlanner(
     }
 
     /// <summary>
-    /// Returns the number of voters that the next step of growth adds. While a voter is down or stopping, learners are reserved to replace
-    /// it.
+    /// Returns the number of voters that the next step of growth adds. It is zero while one of several voters is down or stopping, because
+    /// the learners are reserved to replace that voter.
     /// </summary>
     private int CountVacancies()
     {
@@ -208,7 +208,7 @@ internal sealed class MembershipPlanner(
 
     /// <summary>
     /// Moves the vote away from a stopping member. The member stays as a learner, so that it serves its application until it stops, and is
-    /// a spare after its restart.
+    /// a spare (a learner that stands by for a vote) after its restart.
     /// </summary>
     private PlannedChange? HandOver()
     {

@@ -79,7 +79,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             }
         }
 
-        // The change names the removed member, so that the node is not admitted automatically again.
+        // The change carries the member's data, which marks the removal as an operator's. So the node is not admitted automatically again.
         var named = directory.Find(member) ?? new MemberInfo(member, PeerId.None, [], Votes: false);
         return Propose(MembershipPlanner.Change(ConfChangeType.RemoveNode, member, named));
     }
@@ -154,8 +154,8 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             return Verdict.Refused($"member {voter} cannot lead: it is silent");
         }
 
-        // Wait for the voter's report of its disk. It may have just handed over because that disk is full, and this new leader would
-        // otherwise hand the leadership straight back.
+        // Wait for the voter's report of its disk. The voter may have just handed the leadership to this node because that disk is full,
+        // and this node would otherwise hand it straight back.
         if (!quorum.HasReported(voter))
         {
             return Verdict.Waits($"member {voter} has not answered a heartbeat of this leader yet");
@@ -172,9 +172,9 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
     }
 
     /// <summary>
-    /// Marks a member as drained, and then moves its vote to a learner. If no learner is suitable and the number of voters is even, the
-    /// member is just demoted: three voters tolerate as many failures as four. With an odd number, the member keeps its vote, and the order
-    /// counts as done.
+    /// Marks a member as drained (it must give up its vote), and then moves its vote to a learner. If no learner is suitable and the number
+    /// of voters is even, the member is just demoted: three voters tolerate as many failures as four. With an odd number, the member keeps
+    /// its vote, and the order counts as done.
     /// </summary>
     private Verdict Drain(NodeId member)
     {

@@ -10,7 +10,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// <summary>What another node says about one of its groups.</summary>
 internal sealed record PeerStatus(ulong History, NodeId Leader, Term Term, LogIndex Commit, ImmutableArray<NodeId> Voters, bool IsReady)
 {
-    /// <summary>Asks a node.</summary>
+    /// <summary>Asks the node at an address for the status of its groups.</summary>
     /// <returns>Empty if it does not answer in time.</returns>
     public static async Task<List<PeerStatus>> AskAsync(PeerPool pool, Multiaddr address, CancellationToken limit)
     {

@@ -66,7 +66,9 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
     /// <summary>What a member has last said about its disk.</summary>
     public DiskFault FaultOf(NodeId member) => _troubles.GetValueOrDefault(member);
 
-    /// <summary>Whether a member has told this leader about its disk, which each answer to a heartbeat does.</summary>
+    /// <summary>
+    /// Whether a member has reported the state of its disk to this leader. Each answer to a heartbeat contains such a report.
+    /// </summary>
     public bool HasReported(NodeId member) => _reported.Contains(member);
 
     /// <summary>Rates how suitable another voter is as the next leader.</summary>

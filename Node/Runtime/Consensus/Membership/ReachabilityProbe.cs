@@ -16,7 +16,7 @@ namespace Wetware.Host.Consensus.Membership;
 /// <param name="addresses">Returns the addresses that this node announces.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
 /// <param name="pool">The connections to other nodes.</param>
-/// <param name="report">Receives the condition; null if there is none.</param>
+/// <param name="report">Receives the health condition that says that this node is unreachable; null to clear it.</param>
 /// <param name="logger">The log.</param>
 internal sealed class ReachabilityProbe(
     RaftGroup group,
@@ -33,10 +33,10 @@ internal sealed class ReachabilityProbe(
     /// <summary>How long a member may take to answer. It first tries for two seconds to connect to this node.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>The pause after a successful connection.</summary>
+    /// <summary>The pause before the next probe, after a member could connect to this node.</summary>
     private static readonly TimeSpan s_calm = TimeSpan.FromMinutes(1);
 
-    /// <summary>The pause while no member has connected.</summary>
+    /// <summary>The pause between probes while no member could connect to this node.</summary>
     private static readonly TimeSpan s_alert = TimeSpan.FromSeconds(10);
 
     private bool _isTold;

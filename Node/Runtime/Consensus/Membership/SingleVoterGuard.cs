@@ -31,17 +31,17 @@ internal sealed class SingleVoterGuard(
     /// <summary>How long the peers have time to answer. A node whose peers are gone must still start.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a leader has time to reach this node. It dials a silent member every three seconds.</summary>
+    /// <summary>How long a leader has time to reach this node. A leader dials a silent member every three seconds.</summary>
     private static readonly TimeSpan s_listening = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// A folder that was used by a single voter this recently is not treated as an old copy, because other nodes can hardly have joined
-    /// since.
+    /// If the folder records that this node was the only voter this recently, the node does not wait for a leader to contact it, because
+    /// other nodes can hardly have joined since.
     /// </summary>
     private static readonly TimeSpan s_recent = s_interval * 3;
 
-    /// <summary>Called on the Raft loop when the member may lead.</summary>
+    /// <summary>Called on the Raft loop once this node is allowed to lead as the only voter.</summary>
     public Action? Allowed { get; init; }
 
     /// <summary>

@@ -19,7 +19,9 @@ internal sealed class VoterReconciler(RawNode node, MembershipPlanner plan, Quor
     /// Takes the next step towards the wanted voters, the first of which should lead, and the wanted learners (spares). Must be called on
     /// the Raft loop.
     /// </summary>
-    /// <returns>The applied index once they are the only members. Otherwise, zero and what the leader waits for.</returns>
+    /// <returns>
+    /// The applied index, once the wanted voters and spares are the only members. Otherwise, zero and what the leader waits for.
+    /// </returns>
     public (LogIndex Index, string Note) Step(IReadOnlyList<MemberInfo> wanted, IReadOnlyList<MemberInfo> spares) =>
         Judge(wanted, spares) is { Kind: VerdictKind.Waits } verdict ? (LogIndex.Zero, verdict.Reason) : (node.Applied, "");
 

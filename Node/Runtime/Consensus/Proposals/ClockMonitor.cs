@@ -7,7 +7,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// its operator should know.
 /// </summary>
 /// <param name="system">The system's clock.</param>
-/// <param name="logger">The logger, which receives one line each time.</param>
+/// <param name="logger">Receives one line for each jump, and for each new difference.</param>
 internal sealed class ClockMonitor(TimeProvider system, ILogger logger)
 {
     /// <summary>The smallest jump that is reported. Time services correct smaller ones regularly.</summary>
@@ -37,7 +37,7 @@ internal sealed class ClockMonitor(TimeProvider system, ILogger logger)
     }
 
     /// <summary>Compares the system's clock with the time of the cluster.</summary>
-    /// <param name="zero">The time of the cluster at the start of the Raft loop's clock.</param>
+    /// <param name="zero">The time of the cluster, in Unix milliseconds, at the moment when the Raft loop's clock was zero.</param>
     public void Compare(ulong zero)
     {
         var difference = _zero - (long)zero;

@@ -5,8 +5,8 @@ namespace Wetware.Host.Consensus.Proposals;
 /// <summary>
 /// The time with which a leader stamps commands, in Unix milliseconds. It advances with the Raft loop's clock, even if the system's clock
 /// is set. Members receive the leader's time with its heartbeats, and continue from it when they become the leader. A member that has had
-/// no leader since its start gets the time from its voters. Invariant: once it is known, it never goes back between two heartbeats. Owned
-/// by the Raft loop.
+/// no leader since its start gets the time from the voters that answer its campaign. Invariant: once the time is known (see
+/// <c>IsKnown</c>), it never goes back between two heartbeats. Owned by the Raft loop.
 /// </summary>
 /// <param name="zero">The system time at the moment when the Raft loop's clock was zero.</param>
 internal sealed class CommandClock(ulong zero)

@@ -27,7 +27,9 @@ internal sealed class Completions(Guard guard)
     /// <summary>The number of batches that are queued on the thread pool. Their callers may propose again soon.</summary>
     public int Queued => Volatile.Read(ref _queued);
 
-    /// <summary>Counts another proposal. Returns false if there are too many. Safe for concurrent use.</summary>
+    /// <summary>
+    /// Counts another proposal as pending. Returns false, and does not count it, if too many are pending. Safe for concurrent use.
+    /// </summary>
     /// <param name="number">A number that no other proposal of this loop has.</param>
     public bool TryBegin(out ulong number)
     {
@@ -113,7 +115,7 @@ internal sealed class Completions(Guard guard)
         private readonly Proposal[] _proposals = new Proposal[BatchMax];
         private int _count;
 
-        /// <summary>The owner of the batch while it is queued on the thread pool.</summary>
+        /// <summary>The object that has queued this batch on the thread pool; null once the batch runs.</summary>
         public Completions? Of { get; set; }
 
         public Guard Guard { get; set; } = Guard.Unowned;

@@ -10,14 +10,14 @@ namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
 /// Keeps track of how the replicated clock of a group relates to the calendar (<see cref="ClockState"/>). Followers report their system
-/// clocks. The leader proposes a command with the current date, ahead of all others, when a majority disagrees with the recorded date, or
-/// when the last command is old. Owned by the Raft loop.
+/// clocks. The leader proposes a command with the current date, ahead of all others, when the clocks of a majority disagree with the
+/// recorded date, or when the last command is more than an hour old. Owned by the Raft loop.
 /// </summary>
 internal sealed class DateKeeper(RawNode node, IReplicatedState machine, CommandClock clock, DatePolicy policy)
 {
     /// <summary>
-    /// After this long without a command, the leader records the date. Otherwise, the next command would mistake the idle time for
-    /// downtime.
+    /// After this many milliseconds without a command, the leader records the date. Otherwise, the next command would mistake the idle time
+    /// for downtime.
     /// </summary>
     public const ulong QuietMillisecondsMax = 60 * 60 * 1000;
 
@@ -34,7 +34,7 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
 
     public ulong SystemTime(long now) => policy.SystemZero() + (ulong)now;
 
-    /// <summary>Records the system time that a follower reports in its answer.</summary>
+    /// <summary>Records the system time, in Unix milliseconds, that a follower reports in its answer to a heartbeat.</summary>
     public void Hear(NodeId member, ulong time, long now)
     {
         ForgetOutdated();
@@ -105,8 +105,9 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
     }
 
     /// <summary>
-    /// Moves <c>expected</c> (the system time when the Raft loop's clock was zero) as far as a majority of the voters agrees. For example,
-    /// with reports of 10, 12 and 90, an expected 5 becomes 12. Returns null if no majority has reported.
+    /// Corrects <c>expected</c> (the system time when the Raft loop's clock was zero) by the voters' clocks. It is raised or lowered only
+    /// to a value that the reports of a majority reach. For example, with reports of 10, 12 and 90, an expected 5 becomes 12. Returns null
+    /// if no majority has reported.
     /// </summary>
     private long? Agreed(long expected)
     {

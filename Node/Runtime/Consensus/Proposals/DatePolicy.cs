@@ -1,7 +1,10 @@
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>What a <see cref="DateKeeper"/> needs of its node.</summary>
-/// <param name="SystemZero">Returns what the system's clock, as it is set now, showed at the start of the Raft loop's clock.</param>
+/// <param name="SystemZero">
+/// Returns the current system time minus the time on the Raft loop's clock, in Unix milliseconds. It changes when the system's clock is
+/// set.
+/// </param>
 /// <param name="Level">
 /// Returns the cluster level (format version) of the data folder. A state that is being replayed cannot have a higher level.
 /// </param>

@@ -22,7 +22,8 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskSt
     private const long ClearBytes = 2 << 20;
 
     /// <summary>
-    /// Whether the leader refuses commands that add data. Only then may a follower with a full disk write entries to its reserve.
+    /// On a follower: whether the leader's last heartbeat said that it refuses commands that add data. Only then may a follower with a full
+    /// disk write entries to its reserve.
     /// </summary>
     public bool IsNeeded { get; set; }
 
@@ -37,12 +38,12 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskSt
 
     private string? MemoryRefusal => machine.MemoryRefusal ?? (IsFollowerFull ? StateMemory.OtherRefusal : null);
 
-    /// <summary>Whether commands are refused for lack of room, and not because a disk hangs.</summary>
+    /// <summary>While commands are refused: whether the cause is a lack of room, and not a disk that hangs.</summary>
     public bool IsFull => log.Trouble == DiskFault.None ? members.Hindrance is null || members.CanDrain : log.Trouble == DiskFault.Full;
 
     /// <summary>Why a command is refused while the reserve is in use; null if it is not.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="bytes">Its size, with that of the commands before it in its batch.</param>
+    /// <param name="bytes">The size of the command plus that of the accepted commands before it in its batch.</param>
     public string? WhyNot(ReadOnlyMemory<byte> command, long bytes)
     {
         Invariant.Check(bytes >= command.Length);

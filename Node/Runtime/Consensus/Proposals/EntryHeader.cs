@@ -3,8 +3,9 @@ using System.Buffers.Binary;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// The first 24 bytes of an entry's payload, before the command: the server id of the proposing process, the number of the proposal, and
-/// the leader's time in Unix milliseconds. All are little-endian. The proposer recognizes its own entries by the first two.
+/// The first 24 bytes of an entry's payload, before the command: the server id of the proposing process (which identifies one run of a
+/// node), the number of the proposal, and the leader's time in Unix milliseconds. All are little-endian. The proposer recognizes its own
+/// entries by the first two.
 /// </summary>
 /// <param name="Process">The server id of the proposing process.</param>
 /// <param name="Number">The number of the proposal within that process.</param>

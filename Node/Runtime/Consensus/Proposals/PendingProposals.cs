@@ -55,7 +55,8 @@ internal sealed class PendingProposals
     }
 
     /// <summary>
-    /// Called when a snapshot has replaced everything up to an index. It is unknown whether these proposals were applied.
+    /// Called when a snapshot has replaced the log up to an index. The proposals up to that index end with an unknown outcome, because the
+    /// snapshot may or may not include them.
     /// </summary>
     public void Skipped(LogIndex index)
     {

@@ -6,7 +6,7 @@ namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
 /// A proposal that waits for its outcome. The Raft loop that accepted it completes it exactly once, and its caller awaits it at most once.
-/// It is reused when both have released it.
+/// It returns to its pool when the loop and the caller have both released it.
 /// </summary>
 internal sealed class Proposal : Completion<Outcome>
 {
@@ -23,7 +23,7 @@ internal sealed class Proposal : Completion<Outcome>
     public Proposal(Memory<byte> payload, EntryHeader header, long deadline) =>
         Fill(payload[Math.Min(payload.Length, EntryHeader.Bytes)..], header, deadline);
 
-    /// <summary>The caller's bytes. The Raft loop copies them into the entry, and must not read them after the outcome.</summary>
+    /// <summary>The caller's bytes. The Raft loop copies them into the entry, and must not read them once the outcome is set.</summary>
     public ReadOnlyMemory<byte> Command { get; private set; }
 
     public EntryHeader Header { get; private set; }
@@ -53,7 +53,10 @@ internal sealed class Proposal : Completion<Outcome>
         return proposal;
     }
 
-    /// <summary>Completes the proposal with the machine's reply, unless its caller has given up and taken its buffer back.</summary>
+    /// <summary>
+    /// Completes the proposal with the reply of the replicated state. Does nothing if the proposal has already ended, as after a timeout,
+    /// because the caller may then be reusing the reply buffer.
+    /// </summary>
     public void Commit(LogIndex index, ReadOnlySpan<byte> reply)
     {
         if (!IsDone)

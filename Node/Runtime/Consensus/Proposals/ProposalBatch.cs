@@ -8,7 +8,10 @@ namespace Wetware.Host.Consensus.Proposals;
 /// <summary>The proposals that have arrived since the last append. They are appended to the log together, or not at all.</summary>
 internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve, EntryMemory memory)
 {
-    /// <summary>Commands of this many bytes are proposed without waiting for more, because writing them takes longer than a sync.</summary>
+    /// <summary>
+    /// Once the waiting commands total this many bytes, they are proposed without waiting for more, because writing them takes longer than
+    /// a sync.
+    /// </summary>
     private const int GatheredBytesMax = 128 << 10;
 
     private readonly List<Proposal> _arrived = [];

@@ -20,7 +20,9 @@ internal abstract class PendingRead
     /// <summary>The read index, which this replica must apply before it answers; zero until the leader has sent it.</summary>
     public LogIndex Index { get; set; }
 
-    /// <summary>Called on the Raft loop at the moment at which the state can be read. If it throws, <see cref="Fail"/> follows.</summary>
+    /// <summary>
+    /// Called on the Raft loop as soon as the replicated state is recent enough for this read. If it throws, <see cref="Fail"/> follows.
+    /// </summary>
     public abstract void Complete();
 
     public abstract void Fail(Exception failure);

@@ -4,7 +4,8 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Reads;
 
 /// <summary>
-/// Reads that wait until the leader returns their index, and until that index has been applied here. Owned by the Raft loop.
+/// The linearizable reads that wait until the leader returns their read index, and until that index has been applied here. Owned by the
+/// Raft loop.
 /// </summary>
 /// <param name="node">The Raft core that is asked.</param>
 /// <param name="retryMilliseconds">The time after which to ask again, because an answer may never arrive.</param>

@@ -1,8 +1,8 @@
 namespace Wetware.Host.Consensus.Reads;
 
 /// <summary>
-/// Counts the requests that need this replica's state to be fresh, without asking the leader: long polls and stale queries. Safe for
-/// concurrent use, except for <see cref="Tick"/>.
+/// Counts the requests that read this replica's state without asking the leader: long polls and stale queries. While there are any, a
+/// follower asks the leader not to delay new commit indexes. Safe for concurrent use, except for <see cref="Tick"/>.
 /// </summary>
 internal sealed class StateWaiters
 {

@@ -8,8 +8,8 @@ namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>Provides snapshots (copies) of Raft groups for backups, while the groups keep running. Safe for concurrent use.</summary>
 /// <param name="loop">The Raft loop of the groups.</param>
-/// <param name="snapshots">Where the copies are.</param>
-/// <param name="timeout">How long a leader is awaited.</param>
+/// <param name="snapshots">The store that holds the snapshots.</param>
+/// <param name="timeout">How long <c>OpenAsync</c> waits for a leader to confirm that this replica is current.</param>
 /// <param name="bytesPerSecond">The maximum rate of all backups together.</param>
 /// <param name="clock">The clock for that rate.</param>
 internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan timeout, long bytesPerSecond, TimeProvider clock)
@@ -22,13 +22,15 @@ internal sealed class Backups(RaftLoop loop, SnapshotStore snapshots, TimeSpan t
     public Task ThrottleAsync(int bytes, CancellationToken cancellationToken) => _bytes.WaitAsync(bytes, cancellationToken);
 
     /// <summary>Opens a copy that includes everything committed before the call.</summary>
-    /// <exception cref="WetwareException">No leader, disk space or such group, or clients already read many copies.</exception>
+    /// <exception cref="WetwareException">
+    /// There is no leader, no disk space or no such group, or the limit of open copies is reached.
+    /// </exception>
     public Task<SnapshotReader> OpenAsync(GroupId id) =>
         CountAsync(id, async () =>
             await TakeAsync(id, Find(id), await loop.ReadAsync(id, timeout, null).ConfigureAwait(false)).ConfigureAwait(false)
         );
 
-    /// <summary>Opens a copy at or after an index. This needs no leader.</summary>
+    /// <summary>Opens a copy that includes at least the entries up to an index. This needs no leader.</summary>
     /// <exception cref="WetwareException">This node has not applied the index, or cannot provide a copy.</exception>
     public Task<SnapshotReader> OpenFromAsync(GroupId id, LogIndex from) =>
         Find(id) is var group && group.Status.Applied >= from

@@ -8,7 +8,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// <summary>The content of a snapshot that is not stored yet.</summary>
 /// <param name="Metadata">Its place in the log.</param>
 /// <param name="Members">The encoded members of the group.</param>
-/// <param name="Capture">The state of the state machine.</param>
+/// <param name="Capture">The replicated state, as it was at that place in the log.</param>
 internal sealed record CapturedState(SnapshotMetadata Metadata, ReadOnlyMemory<byte> Members, IStateCapture Capture)
 {
     /// <summary>The index of the previous snapshot.</summary>

@@ -30,7 +30,7 @@ internal sealed class CatchUpRetention(RawNode node)
         }
     }
 
-    /// <summary>The first entry that a member will need after the snapshot that it is receiving; zero if there is none.</summary>
+    /// <summary>The lowest index that any member will need after the snapshot that it is receiving; zero if no member needs one.</summary>
     /// <param name="isLarge">
     /// Whether a snapshot is much larger than the log. Then members that are merely behind, and receive no snapshot, count too.
     /// </param>

@@ -13,7 +13,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// <para>
 /// For example, a leader pauses with entries up to 20 in term 3, of which 18 are committed. States at 18, 19 and 20 all belong to a cut,
 /// because no client can have seen 19 or 20 before T unless the read finds them committed. If the pause runs out and entry 21 is applied
-/// first, the capture fails. So it does if a new leader has replaced entry 20 by one of term 4.
+/// first, the capture fails. It also fails if a new leader has replaced entry 20 by one of term 4.
 /// </para>
 /// </remarks>
 internal sealed class GroupCut(RaftGroup group)
@@ -39,10 +39,15 @@ internal sealed class GroupCut(RaftGroup group)
     /// <summary>The index of the captured state.</summary>
     public LogIndex Index { get; private set; }
 
-    /// <summary>Completes when the captured state is the latest snapshot, or with false if it will not be.</summary>
+    /// <summary>
+    /// Completes with true once the captured state is stored as the latest snapshot, or with false if that will not happen.
+    /// </summary>
     public Task<bool> Stored => _stored.Task;
 
-    /// <summary>Keeps further snapshots from starting. Returns true once no earlier snapshot is still being written.</summary>
+    /// <summary>
+    /// Keeps further snapshots from starting. Returns false while an earlier snapshot is still being written; the caller can then call it
+    /// again.
+    /// </summary>
     public bool Reserve()
     {
         if (_step == Step.New)

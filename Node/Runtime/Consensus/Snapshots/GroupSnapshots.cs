@@ -12,7 +12,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>
 /// The snapshots of a group: when one is due, its content, and how a leader's snapshot replaces the state. A snapshot contains the members
-/// and the state of the state machine.
+/// and the replicated state.
 /// </summary>
 internal sealed class GroupSnapshots(
     GroupId id,
@@ -38,8 +38,8 @@ internal sealed class GroupSnapshots(
     private const long FreedBytesMin = 1 << 20;
 
     /// <summary>
-    /// A snapshot counts as early if the log has fewer bytes than this. An early snapshot need not be smaller than the log. See
-    /// <see cref="IReplicatedState.CaptureEarly"/>.
+    /// A snapshot can count as early (taken before the log is long) only if the log has fewer bytes than this, or a caller such as a backup
+    /// requests it. An early snapshot need not be smaller than the log. See <see cref="IReplicatedState.CaptureEarly"/>.
     /// </summary>
     private const long EarlyLogBytesMax = 8 << 20;
 
@@ -74,11 +74,11 @@ internal sealed class GroupSnapshots(
 
     // The members at the last snapshot; null if that one failed. A placement group (any group except group 1) takes a new snapshot whenever
     // they change. Say node 3 deletes its replica at index 50, and gets the group back at 60. It ignores a snapshot at 40, which is from
-    // before it left.
+    // before it left, so it can only catch up from a newer one.
     private ConfState? _members = node.ConfState;
 
     /// <summary>
-    /// How far the next snapshot has come. Invariant: there is at most one, because the state machine allows one capture at a time.
+    /// How far the next snapshot has come. Invariant: there is at most one, because the replicated state allows one capture at a time.
     /// </summary>
     private enum Stage
     {
@@ -106,7 +106,9 @@ internal sealed class GroupSnapshots(
         /// <summary>The members of a placement group have changed since the last snapshot.</summary>
         MembersChanged,
 
-        /// <summary>The idle machine holds far more memory than its state needs. Loading a snapshot will free that.</summary>
+        /// <summary>
+        /// The group is idle, and its replicated state holds far more memory than it needs. Loading a snapshot will free that.
+        /// </summary>
         UnusedMemory,
 
         /// <summary>The log, or the last snapshot, is large in comparison with the state.</summary>
@@ -133,7 +135,7 @@ internal sealed class GroupSnapshots(
 
     private bool IsRetryDue => HasFailed && log.Trouble == DiskFault.None && _ticks - _failedAt >= _retryTicks;
 
-    // Whether the idle state machine holds far more memory than its state needs, as after the state has shrunk.
+    // Whether the group is idle and its replicated state holds far more memory than it needs, as after the state has shrunk.
     private bool IsSlack =>
         _policy.IsAtRest
         && machine.SharedBytes == 0
@@ -183,7 +185,8 @@ internal sealed class GroupSnapshots(
     }
 
     /// <summary>
-    /// Lets the machine free unused memory and disk: one step in each tick, or several if no entry was applied since the last tick.
+    /// Lets the replicated state free unused memory and disk: one step in each tick, or several if no entry was applied since the last
+    /// tick.
     /// </summary>
     private void Compact(LogIndex applied)
     {
@@ -215,8 +218,9 @@ internal sealed class GroupSnapshots(
         });
 
     /// <summary>
-    /// Reads a received snapshot on another thread, before it replaces anything. A valid checksum is not enough, because a faulty leader
-    /// computes it over its faulty data. After installing such a snapshot, this node could neither continue nor restart.
+    /// Reads a received snapshot on another thread, before it replaces anything. This checks that the snapshot can be loaded. A valid
+    /// checksum is not enough, because a faulty leader computes it over its faulty data. After installing such a snapshot, this node could
+    /// neither continue nor restart.
     /// </summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="then">
@@ -324,7 +328,7 @@ internal sealed class GroupSnapshots(
     }
 
     /// <summary>Captures the state for a backup, which must <see cref="Store"/> or <see cref="Discard"/> it.</summary>
-    /// <returns>Null if the latest snapshot has this state.</returns>
+    /// <returns>Null if the latest snapshot already contains the current state.</returns>
     public CapturedState? CaptureEarly(LogIndex applied, Term term) => applied == _latest ? null : Capture(applied, term, isEarly: true);
 
     /// <summary>Writes a captured state on another thread.</summary>

@@ -10,12 +10,12 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// little, and a large state is not written again for a few small changes.
 /// </summary>
 /// <param name="entriesMax">
-/// A snapshot is due after this many entries, unless they are few in comparison with the state.
+/// A snapshot is due after this many entries, unless the log is small in comparison with the state.
 /// </param>
 /// <param name="logBytesMin">The size of the log in bytes that is always allowed, except for an idle group.</param>
 internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
 {
-    /// <summary>The interval at which the activity of the group is checked, in ticks.</summary>
+    /// <summary>The length in ticks of a window: the interval over which the activity of the group is measured.</summary>
     private const int WindowTicks = 200;
 
     /// <summary>

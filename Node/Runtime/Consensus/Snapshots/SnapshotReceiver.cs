@@ -16,7 +16,7 @@ internal sealed class SnapshotReceiver(SnapshotWriter writer, long size) : IDisp
     /// <summary>The offset from which the transfer continues. The bytes before it remain from an earlier transfer.</summary>
     public long From { get; } = writer.Bytes;
 
-    /// <summary>Stores a piece.</summary>
+    /// <summary>Stores the next part of the snapshot.</summary>
     /// <returns>Why the part is rejected; null if it was stored.</returns>
     public string? Take(ReadOnlySpan<byte> piece)
     {

@@ -6,7 +6,9 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Consensus.Snapshots;
 
-/// <summary>Receives a snapshot's data, and passes the message on once the data is complete and correct.</summary>
+/// <summary>
+/// Receives a snapshot's data, and posts the leader's snapshot message to the Raft loop once the data is complete and correct.
+/// </summary>
 internal sealed class SnapshotSink(RaftLoop loop, SnapshotStore store, GroupId group, Message message, SnapshotReceiver intake)
     : Wire.Consensus.Sink.IServer,
         IDisposable

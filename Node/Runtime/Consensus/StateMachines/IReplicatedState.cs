@@ -5,8 +5,8 @@ using Wetware.Host.Consensus.Alarms;
 namespace Wetware.Host.Consensus.StateMachines;
 
 /// <summary>
-/// The state machine of a Raft group. Not safe for concurrent use. It must be deterministic and accept any input: whatever the bytes of a
-/// command are, every replica gives the same reply and reaches the same state.
+/// The replicated state of a Raft group, to which its committed commands are applied. Not safe for concurrent use. It must be deterministic
+/// and accept any input: whatever the bytes of a command are, every replica gives the same reply and reaches the same state.
 /// </summary>
 internal interface IReplicatedState
 {
@@ -14,8 +14,8 @@ internal interface IReplicatedState
     ulong Digest { get; }
 
     /// <summary>
-    /// Whether <c>Digest</c> can be compared with other replicas. False while locally damaged data alters the digest without affecting the
-    /// machine's behaviour.
+    /// Whether <c>Digest</c> can be compared with other replicas. False while locally damaged data alters the digest without affecting how
+    /// the state behaves.
     /// </summary>
     bool IsDigestComparable => true;
 
@@ -45,7 +45,9 @@ internal interface IReplicatedState
     /// <summary>Why memory is too short even for internal commands that add data; null if it is not.</summary>
     string? MemoryRefusal => null;
 
-    /// <summary>The latest timestamp of any applied command, including the commands that a loaded snapshot covers.</summary>
+    /// <summary>
+    /// The latest timestamp of any applied command in Unix milliseconds, including the commands that a loaded snapshot covers.
+    /// </summary>
     ulong Clock => 0;
 
     /// <summary>How <see cref="Clock"/> relates to the calendar date.</summary>
@@ -60,14 +62,15 @@ internal interface IReplicatedState
     long Work => 0;
 
     /// <summary>Applies a committed command.</summary>
-    /// <param name="index">Its entry.</param>
+    /// <param name="index">The index of its log entry.</param>
     /// <param name="time">When the leader accepted it, in Unix milliseconds.</param>
     /// <param name="command">Its bytes.</param>
     /// <param name="reply">Receives the answer.</param>
     void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply);
 
     /// <summary>
-    /// Applies a committed command, given also where its bytes are stored and whether a caller waits for the reply. Both can save work.
+    /// Applies a committed command, given also where its bytes are stored and whether a caller waits for the reply. Knowing these two facts
+    /// can save work.
     /// </summary>
     void Apply(in Queue.CommittedCommand command, IBufferWriter<byte> reply) =>
         Apply(command.Index, command.Time, command.Bytes.Span, reply);
@@ -97,9 +100,11 @@ internal interface IReplicatedState
     /// </summary>
     IStateCapture CaptureEarly() => Capture();
 
-    /// <summary>Reads a stored state on any thread, while the machine continues with its current state.</summary>
-    /// <param name="snapshot">Disposed of by the machine, which can read parts of it later.</param>
-    /// <returns>An action that quickly replaces the machine's state. It must be called on the machine's thread.</returns>
+    /// <summary>Reads a stored state on any thread, while this object continues with its current state.</summary>
+    /// <param name="snapshot">The stored state. This object disposes of it, and can read parts of it until then.</param>
+    /// <returns>
+    /// An action that quickly replaces the current state by the loaded one. It must be called on the thread that applies commands.
+    /// </returns>
     /// <exception cref="InvalidDataException">The bytes are not an intact snapshot.</exception>
     Action Load(IStoredBytes snapshot);
 

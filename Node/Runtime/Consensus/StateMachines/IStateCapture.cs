@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Wetware.Host.Consensus.StateMachines;
 
 /// <summary>
-/// The whole state of a state machine at one moment. The machine can keep applying commands meanwhile. Must be disposed on the machine's
-/// thread after it was written.
+/// The whole replicated state at one moment. Further commands can be applied while the capture is written, unless <c>BlocksCommands</c> is
+/// true. Afterwards, the capture must be disposed on the thread that applies commands.
 /// </summary>
 internal interface IStateCapture : IDisposable
 {

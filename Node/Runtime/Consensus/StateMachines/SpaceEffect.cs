@@ -9,6 +9,6 @@ internal enum SpaceEffect
     /// <summary>It is a step towards the removal of a little data, such as a lease or an ack.</summary>
     Drains,
 
-    /// <summary>It removes much data at once, or is needed for that.</summary>
+    /// <summary>It removes much data at once, as a purge does, or is needed for such a removal.</summary>
     Clears,
 }

@@ -43,8 +43,8 @@ internal sealed class EntryMemory(bool poisons = false)
     public bool HasFullChunks => _full.Count > 0;
 
     /// <summary>
-    /// Whether the payload of an entry can be in reused memory. That of a configuration change cannot, because it is kept after it was
-    /// applied.
+    /// Whether the payload of an entry may be stored in a pooled chunk. The payload of a configuration change must not, because it is kept
+    /// after the change was applied.
     /// </summary>
     public static bool IsReused(in Entry entry) => entry is { Type: EntryType.Normal, Data.Length: > 0 and <= PayloadBytesMax };
 
@@ -104,7 +104,8 @@ internal sealed class EntryMemory(bool poisons = false)
         MemoryMarshal.TryGetArray(payload, out var part) && _chunks.TryGetValue(part.Array!, out var chunk) ? chunk : null;
 
     /// <summary>
-    /// Releases the chunks whose entries are all below an index. Only messages that hold their chunks may still refer to those entries.
+    /// Releases the chunks whose entries are all below an index. Afterwards, a message may refer to those entries only if it holds its own
+    /// reference to their chunks.
     /// </summary>
     public void FreeBelow(LogIndex index)
     {

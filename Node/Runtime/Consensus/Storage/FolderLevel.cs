@@ -52,8 +52,8 @@ internal sealed class FolderLevel
     }
 
     /// <summary>
-    /// Calls <see cref="StoredMetadata.Repair"/> under the lock. Otherwise, it could write the old format number while the level is being
-    /// raised.
+    /// Calls <see cref="StoredMetadata.Repair"/> under the lock. Without the lock, the repair could write the old format number while the
+    /// level is being raised.
     /// </summary>
     public bool Repair(StoredMetadata piece)
     {

@@ -8,7 +8,9 @@ internal interface ILogScheduler
     /// <summary>Runs a flush, and posts <see cref="RaftEventKind.Flushed"/> when it has ended. Only one flush runs at a time.</summary>
     void Flush(Action run);
 
-    /// <summary>Stores a snapshot, and posts the returned action as a <see cref="RaftEventKind.Call"/>.</summary>
+    /// <summary>
+    /// Runs a function that stores or loads a snapshot, and posts the action that it returns as a <see cref="RaftEventKind.Call"/>.
+    /// </summary>
     void Store(GroupId group, Func<Action> run);
 
     /// <summary>Like <see cref="Store"/>, for a read that a committed command waits for.</summary>

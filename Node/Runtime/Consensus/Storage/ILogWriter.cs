@@ -9,7 +9,8 @@ namespace Wetware.Host.Consensus.Storage;
 internal interface ILogWriter : IDiskState
 {
     /// <summary>
-    /// Persists the content of a Ready. The job returns through <see cref="RaftGroup.Appended"/>, during a later call of <see cref="Pump"/>
+    /// Persists the hard state, entries and snapshot in a job's <c>Ready</c> (the output of the Raft core). The job returns through
+    /// <see cref="RaftGroup.Appended"/>, during a later call of <see cref="Pump"/>
     /// or <see cref="Flushed"/>.
     /// </summary>
     void Append(AppendJob job);
@@ -39,8 +40,8 @@ internal interface ILogWriter : IDiskState
     LogIndex FirstCached(GroupId group) => LogIndex.Zero;
 
     /// <summary>
-    /// The position of an entry's payload on the disk, so that the state can refer to it instead of copying it. The default value if the
-    /// entry is not durable or cannot be referred to.
+    /// The position of an entry's payload on the disk, so that the state can refer to it instead of copying it. Returns <c>default</c> if
+    /// the entry is not durable or cannot be referred to.
     /// </summary>
     LogPosition PositionOf(GroupId group, LogIndex index) => default;
 
@@ -59,7 +60,9 @@ internal interface ILogWriter : IDiskState
     /// </param>
     void LoadSnapshot(GroupId group, Snapshot snapshot, Func<IStoredBytes, Action> load);
 
-    /// <summary>Reads from the files beside the log on another thread, and then calls the returned action on the Raft loop.</summary>
+    /// <summary>
+    /// Runs a disk read that a committed command needs on another thread, and then calls the action that it returns on the Raft loop.
+    /// </summary>
     void Fetch(GroupId group, Func<Action> read) => read()();
 
     /// <summary>Called at each tick of the Raft loop.</summary>
@@ -79,8 +82,8 @@ internal interface ILogWriter : IDiskState
     /// follow.
     /// </summary>
     /// <param name="group">The group.</param>
-    /// <param name="writtenBytes">About how much the snapshot writes.</param>
-    /// <param name="grownBytes">By how much it is larger than the one that it replaces.</param>
+    /// <param name="writtenBytes">About how many bytes the snapshot writes.</param>
+    /// <param name="grownBytes">By how many bytes it is larger than the one that it replaces.</param>
     bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) => false;
 
     void ReturnRoom(bool hasHelped) { }

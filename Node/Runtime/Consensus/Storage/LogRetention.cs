@@ -10,7 +10,8 @@ namespace Wetware.Host.Consensus.Storage;
 /// <param name="Bytes">The maximum number of bytes to keep.</param>
 /// <param name="Needed">
 /// The next entry that a member needs while it receives a snapshot; zero if there is none. Entries from there on remain, unless they become
-/// many times larger than the state. Otherwise, the next snapshot would make the current one useless before it has arrived.
+/// many times larger than the state. If they were removed, the member could not continue from the snapshot that it is receiving, and would
+/// need another.
 /// </param>
 internal readonly record struct LogRetention(ulong Entries, long Bytes, LogIndex Needed = default)
 {

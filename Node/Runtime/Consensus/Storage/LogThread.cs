@@ -58,7 +58,8 @@ internal sealed class LogThread : ILogScheduler, IDisposable
         _loop.Readers.Prefetch(() => _loop.Post(new RaftEvent(RaftEventKind.Call, group) { Subject = read() }, TurnsMax));
 
     /// <summary>
-    /// Ends the thread after the current flush and snapshots, which would otherwise continue to write. The Raft loop must have ended.
+    /// Waits for the current flush and for the snapshots in progress, so that nothing is written afterwards, and ends the thread. The Raft
+    /// loop must have ended.
     /// </summary>
     public void Dispose()
     {

@@ -9,8 +9,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// Connects the Raft loop to the write-ahead log. The Raft loop adds each job to the open batch, and another thread writes and syncs one
-/// batch at a time. Jobs that arrive during a sync share the next one (group commit).
+/// Connects the Raft loop to the write-ahead log. The Raft loop adds each job (the new entries and hard state of one group) to the open
+/// batch, and another thread writes and syncs one batch at a time. Jobs that arrive during a sync share the next one (group commit).
 /// </summary>
 /// <remarks>
 /// Invariants:
@@ -65,7 +65,7 @@ internal sealed class LogWriter : ILogWriter
     private int _ticksUntilLoan;
     private bool _isFileCheckDue;
 
-    // Appended bytes that were flushed since the last periodic check, and in the interval before it.
+    // The appended bytes that were flushed in the current interval of LookTicks, and in the previous one.
     private (long Current, long Last) _recentBytes;
 
     public LogWriter(WriteAheadLog log, ILogScheduler work, ILogger logger)
@@ -88,7 +88,7 @@ internal sealed class LogWriter : ILogWriter
         /// <summary>It writes and syncs the closed batch.</summary>
         Flush,
 
-        /// <summary>It saves the state of all groups, and deletes the segments that none of them needs.</summary>
+        /// <summary>It saves the log's metadata for all groups, and deletes the segments that none of them needs.</summary>
         Reclaim,
     }
 
@@ -320,8 +320,8 @@ internal sealed class LogWriter : ILogWriter
     /// - The new term goes first. Otherwise node 2 could restart in term 1 with entries of term 2, a state that Raft's rules exclude. It
     ///   would obey the deposed leader of term 1 again.
     /// - The commit index goes last. Otherwise node 2 could restart with commit index 5 and the old entries 4 and 5, and apply them.
-    /// - A report of lost entries is cleared last. Otherwise a node that is getting them back could restart with neither the entries nor
-    ///   the report, and vote for a candidate that lacks them.
+    /// - The record that this node has lost acknowledged entries (<c>LostUpTo</c>) is cleared last. Otherwise a node that is getting them
+    ///   back could restart with neither the entries nor the record, and vote for a candidate that lacks them.
     /// </remarks>
     private static HardState StateBeforeEntries(GroupLog group, Ready ready)
     {
@@ -389,8 +389,8 @@ internal sealed class LogWriter : ILogWriter
     }
 
     /// <summary>
-    /// Copies some entries out of a mostly unused oldest segment, so that it can be freed. Under bulk writes, that waits until the log is
-    /// oversized, because the copies would take bandwidth from the clients.
+    /// Copies some entries out of a mostly unused oldest segment, so that it can be freed. Under bulk writes, the copying waits until the
+    /// log is oversized (far larger than the entries that it needs), because the copies would take bandwidth from the clients.
     /// </summary>
     private bool TryMoveOldest()
     {

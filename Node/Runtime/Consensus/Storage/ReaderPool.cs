@@ -7,12 +7,13 @@ namespace Wetware.Host.Consensus.Storage;
 /// start on demand, and end when idle. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Reads have three priorities, so a thousand cold queries delay a committed command by at most one read. A read that the Raft loop waits
-/// for gets a thread even if all others hang.
+/// Reads have three priorities, from high to low: those that block the replicated state, prefetches for commands, and queries. So a
+/// thousand cold queries delay a committed command by at most one read. A read that the Raft loop waits for gets a thread even if all
+/// others hang.
 /// </remarks>
 internal sealed class ReaderPool(Guard guard)
 {
-    /// <summary>The maximum number of threads. It is exceeded only for reads on which a state machine is blocked.</summary>
+    /// <summary>The maximum number of threads. It is exceeded only for reads on which a replicated state is blocked.</summary>
     public const int CountMax = 4;
 
     private static readonly TimeSpan s_idleMax = TimeSpan.FromSeconds(1);
@@ -25,10 +26,12 @@ internal sealed class ReaderPool(Guard guard)
     private int _count;
     private int _idle;
 
-    /// <summary>Catches and reports the exceptions of the threads that use a node's payloads.</summary>
+    /// <summary>
+    /// Catches and reports the exceptions of the reader threads, and of other threads that work on the node's payload files.
+    /// </summary>
     public Guard Guard => guard;
 
-    /// <summary>Starts a read on which a state machine is blocked. Each machine has at most one.</summary>
+    /// <summary>Starts a read on which a group's replicated state is blocked. Each state waits for at most one read at a time.</summary>
     public void RunAtOnce(Action read) => Add(_awaited, read);
 
     /// <summary>Starts a read that a command will need.</summary>

@@ -7,8 +7,8 @@ namespace Wetware.Host.Consensus.Storage;
 /// </summary>
 /// <remarks>
 /// After a purge, one chunk of 1 MiB may keep a segment of 64 MiB, while ballast (placeholder files that reserve disk space) has taken all
-/// the room that the purge has freed. The copy of the chunk then borrows ballast. The loan is safe, because the segment that it frees is
-/// more than twice as large.
+/// the room that the purge has freed. To copy the chunk out of its segment, the compactor then borrows space from the ballast. The loan is
+/// safe, because the freed segment is more than twice as large as the copy.
 /// </remarks>
 internal sealed class SegmentCompactor
 {
@@ -22,7 +22,9 @@ internal sealed class SegmentCompactor
         _borrow = bytes => _hasLoan = log.Room.TryLend(bytes);
     }
 
-    /// <summary>Called once a second.</summary>
+    /// <summary>
+    /// Starts a compaction if one is due, or returns the space that the last one borrowed. Called once a second at the default tick.
+    /// </summary>
     /// <param name="isShort">Whether the disk is short of room.</param>
     public void Look(bool isShort)
     {

@@ -3,10 +3,10 @@ using Wetware.Core;
 namespace Wetware.Host.Consensus.Storage;
 
 /// <summary>
-/// The first index of each recent term in the applied log. It is a part of each snapshot, so that a member can tell whether a snapshot
-/// contains its own entries. Immutable.
+/// The first index of each recent term in the applied log. It is a part of each snapshot, so that a member can tell whether a leader's
+/// snapshot includes the entries that the member has applied. Immutable.
 /// </summary>
-/// <param name="numbers">The first index and the term of each, the latest last.</param>
+/// <param name="numbers">Two numbers for each term: its first index, and then the term. The latest term is last.</param>
 internal sealed class TermHistory(ulong[] numbers)
 {
     /// <summary>

@@ -6,8 +6,8 @@ namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
 /// Reduces the packets that a busy leader sends. A commit notice (a message that only carries a new commit index) is held back, unless
-/// requests wait at the follower. The next append makes the held message unnecessary. Otherwise, it is sent before any other message to
-/// that follower, or at the next tick. Owned by the Raft loop.
+/// client requests at the follower are waiting for new commits. The next append to that follower makes the held message unnecessary. If no
+/// append comes, the held message is sent before any other message to that follower, or at the next tick. Owned by the Raft loop.
 /// </summary>
 internal sealed class CommitNotices(GroupId group, IPeerLinks links, EntryMemory memory)
 {
@@ -63,8 +63,8 @@ internal sealed class CommitNotices(GroupId group, IPeerLinks links, EntryMemory
         _held.Clear();
         if (_inLastTick == 0)
         {
-            // The set is cleared when the group is idle, so that members that have left do not stay in it. Current members are added again
-            // by their next response.
+            // The set is cleared when the group is idle, so that it does not keep members that have left the group. Current members are
+            // added again by their next response.
             _patient.Clear();
         }
     }

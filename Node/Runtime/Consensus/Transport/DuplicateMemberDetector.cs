@@ -127,7 +127,9 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
         );
     }
 
-    /// <summary>Bounds the table as members come and go, by removing the one that has been silent for the longest time.</summary>
+    /// <summary>
+    /// Bounds the number of tracked members as they come and go, by forgetting the member that has been silent for the longest time.
+    /// </summary>
     private void Forget()
     {
         if (_runs.Count > Raft.Limits.MembersMax)

@@ -7,8 +7,9 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
-/// A message on its way to or from a Raft loop, with copies of its entries. Payloads in reused memory stay valid, because the envelope
-/// holds their chunks, owns their receive buffer, or has copied them. Pooled: the receiver returns the envelope after handling the message.
+/// A message on its way to or from a Raft loop, with copies of its entries. Payloads in pooled (reused) memory stay valid, because the
+/// envelope holds a reference to their pooled arrays (chunks), owns their receive buffer, or has copied them. Pooled: the receiver returns
+/// the envelope after handling the message.
 /// </summary>
 internal sealed class Envelope
 {
@@ -27,7 +28,7 @@ internal sealed class Envelope
     /// <summary>The entries of the message. Their payloads are valid until <see cref="Return"/>.</summary>
     public Span<Entry> Entries => _entries.AsSpan(0, _message.Entries.Length);
 
-    /// <summary>Copies a message. Its entries can change afterwards.</summary>
+    /// <summary>Copies a message, so that the caller can reuse the memory of the message's entries afterwards.</summary>
     /// <param name="message">The message.</param>
     /// <param name="memory">The memory of the sending group, whose chunks the envelope can share; null to copy all payloads.</param>
     public static Envelope Of(in Message message, EntryMemory? memory = null)

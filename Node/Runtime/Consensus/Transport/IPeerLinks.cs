@@ -10,6 +10,8 @@ internal interface IPeerLinks
     /// <summary>Sends one message.</summary>
     /// <param name="group">The group.</param>
     /// <param name="message">The message. Its entries are valid during the call.</param>
-    /// <param name="memory">The memory of the group, if the payloads of the entries can be in it.</param>
+    /// <param name="memory">
+    /// The group's pooled memory, so that payloads in it can be shared instead of copied; null to copy them all.
+    /// </param>
     void Send(GroupId group, in Message message, EntryMemory? memory = null);
 }

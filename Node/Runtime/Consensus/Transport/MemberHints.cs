@@ -8,7 +8,9 @@ internal enum MemberHints : byte
 {
     None = 0,
 
-    /// <summary>No request waits for the follower's state, so the leader can delay a new commit index until its next message.</summary>
+    /// <summary>
+    /// No client request at the follower is waiting for new commits, so the leader can delay a new commit index until its next message.
+    /// </summary>
     CommitCanWait = 1,
 
     /// <summary>The follower's thread pool runs no work, so it should not lead.</summary>

@@ -21,7 +21,7 @@ internal sealed class PeerQueue(NodeId to)
     /// <summary>Whether the batch is in flight, so that no other can be sent.</summary>
     public bool IsUnderWay { get; set; }
 
-    /// <summary>Whether the owner's list of queues to flush contains this one.</summary>
+    /// <summary>Whether <c>PeerQueues</c> has this queue in its list of queues to flush.</summary>
     public bool IsListed { get; set; }
 
     /// <summary>The approximate size of the waiting messages on the wire, in bytes.</summary>

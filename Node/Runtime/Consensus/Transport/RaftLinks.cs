@@ -16,7 +16,7 @@ namespace Wetware.Host.Consensus.Transport;
 /// <summary>Sends the Raft loop's messages over the pool's connections. While a member is being dialed, messages to it wait.</summary>
 /// <param name="loop">The Raft loop that receives the results.</param>
 /// <param name="pool">The connections to other members.</param>
-/// <param name="snapshots">Where the data of snapshots are.</param>
+/// <param name="snapshots">The store from which the data of snapshots is read.</param>
 /// <param name="snapshotBytesPerSecond">The rate that all transfers of snapshots share.</param>
 /// <param name="find">Returns the peer id and the addresses of a member; null if it is unknown.</param>
 /// <param name="self">This member, and the id of this run of the node.</param>
@@ -106,7 +106,9 @@ internal sealed class RaftLinks(
             }
         }
 
-        /// <summary>Why the member accepts no messages; null if it does.</summary>
+        /// <summary>
+        /// The storage failure with which the member has refused messages; null if it has reported none over the latest connection.
+        /// </summary>
         public Exception? Failure => _failure;
 
         public void Attach(Route route)
@@ -167,8 +169,8 @@ internal sealed class RaftLinks(
             catch (RpcException failure) when (failure.Reason == FailureReason.Conflict)
             {
                 // The member already has this state, for example because its answer to an earlier transfer was lost. Report a success: the
-                // leader then probes with the following entries, which is always safe. After a failure, it would offer the same snapshot
-                // for ever.
+                // leader then probes with the following entries, which is always safe. If a failure were reported, the leader would offer
+                // the same snapshot for ever.
                 hasFailed = false;
             }
             catch (Exception failure) when (failure is RpcException or WetwareException or LogException or IOException)

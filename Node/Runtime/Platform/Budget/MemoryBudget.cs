@@ -2,8 +2,8 @@ namespace Wetware.Host.Platform.Budget;
 
 /// <summary>
 /// The bytes of managed memory that one node can take, in named parts. Invariant: <see cref="Parts"/> add up to at most
-/// <see cref="Total"/>. Each other share is within the part that its comment names. Many consumers of a share also have a fixed limit, and
-/// the lower of the two applies.
+/// <see cref="Total"/>. Each property that is not listed there is a share of the part that its comment names. Many consumers also have a
+/// fixed limit; then the lower of that limit and their budget applies.
 /// </summary>
 /// <param name="Total">The bytes of all parts.</param>
 internal readonly record struct MemoryBudget(long Total)
@@ -14,7 +14,7 @@ internal readonly record struct MemoryBudget(long Total)
     /// <summary>The heap limit of this process.</summary>
     public static MemoryBudget Process => new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
-    /// <summary>The state machines of all groups, with their caches.</summary>
+    /// <summary>The replicated states of all groups, with their caches.</summary>
     public long State => PerMille(600);
 
     /// <summary>The memory that connections may hold on behalf of their peers.</summary>
@@ -29,16 +29,18 @@ internal readonly record struct MemoryBudget(long Total)
     /// <summary>Queries that wait for a concurrency permit.</summary>
     public long WaitingQueries => PerMille(33);
 
-    /// <summary>The values of anchors (named slots in a node's memory). Their paths get an additional half of this amount.</summary>
+    /// <summary>Anchors (named slots in a node's memory). Their values get two thirds of this part, and their paths one third.</summary>
     public long Anchors => PerMille(24);
 
     /// <summary>The values in channels.</summary>
     public long Channels => PerMille(20);
 
-    /// <summary>Subscriptions to topics. The messages that wait for slow subscribers get the same amount in addition.</summary>
+    /// <summary>
+    /// Topics. The subscriptions get half of this part, and the messages that wait for slow subscribers get the other half.
+    /// </summary>
     public long Topics => PerMille(36);
 
-    /// <summary>The cache for bytecode.</summary>
+    /// <summary>The cache for the WebAssembly bytecode of programs.</summary>
     public long Bytecode => PerMille(55);
 
     /// <summary>The cache for compiled programs.</summary>
@@ -57,7 +59,9 @@ internal readonly record struct MemoryBudget(long Total)
     /// <summary>Within <see cref="State"/>: replies to lease commands, which are kept to answer retries.</summary>
     public long Replies => Total / 8;
 
-    /// <summary>Within <see cref="State"/>: keys and the index of messages. A new snapshot doubles them for a moment.</summary>
+    /// <summary>
+    /// Within <see cref="State"/>: keys and the index of messages. While a snapshot is written or loaded, they can be in memory twice.
+    /// </summary>
     public long Index => Total / 3;
 
     /// <summary>

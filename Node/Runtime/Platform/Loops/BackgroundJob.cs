@@ -6,7 +6,7 @@ namespace Wetware.Host.Platform.Loops;
 /// </summary>
 /// <param name="name">The job's name, for the log.</param>
 /// <param name="interval">The longest pause between rounds. The shortest is a tenth of it.</param>
-/// <param name="round">Returns whether another round is needed.</param>
+/// <param name="round">Does the work of one round, and returns whether another round is needed.</param>
 /// <param name="jobs">Receives the failures of rounds.</param>
 internal sealed class BackgroundJob(string name, TimeSpan interval, Func<CancellationToken, Task<bool>> round, JobSupervisor jobs)
     : IAsyncDisposable

@@ -34,7 +34,7 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     /// <param name="name">The name of the loop and its thread.</param>
     /// <param name="body">Handles the events.</param>
     /// <param name="tick">The interval of ticks.</param>
-    /// <param name="offersMax">The number of waiting events at which offers are rejected.</param>
+    /// <param name="offersMax">The number of waiting events at which <c>Offer</c> rejects further ones.</param>
     /// <param name="callerTurnsMax">
     /// The number of turns that a posting thread can run; 0 leaves all of them to the loop's own thread.
     /// </param>
@@ -62,8 +62,8 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     public Task Ended => _ended.Task;
 
     /// <summary>
-    /// Milliseconds since the loop was created. Inside a turn, it is the time at which the turn began. Otherwise, one event could give the
-    /// body a later time than the next event does. Safe for concurrent use.
+    /// Milliseconds since the loop was created. Inside a turn, it is the time at which the turn began. If it advanced within a turn, one
+    /// event could give the body a later time than the next event does. Safe for concurrent use.
     /// </summary>
     public long Now => _turnThread == Environment.CurrentManagedThreadId ? _turnTime : ReadClock();
 
@@ -85,7 +85,7 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
         _thread.Start();
     }
 
-    /// <summary>Posts an event to the loop, and runs its turns if it is idle.</summary>
+    /// <summary>Posts an event to the loop. If the loop is idle, the calling thread can run its next turns.</summary>
     /// <returns>False if the loop has ended.</returns>
     public bool Post(in T item) => Post(item, _callerTurnsMax);
 
@@ -105,7 +105,7 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
     /// <inheritdoc cref="Mailbox{T}.Withdraw"/>
     public List<T> Withdraw(Predicate<T> matches) => _mailbox.Withdraw(matches);
 
-    /// <summary>Waits for the current turn, and ends the body.</summary>
+    /// <summary>Stops the loop: waits for the current turn, and for the body's <c>End</c>.</summary>
     public void Dispose()
     {
         _isStopping = true;

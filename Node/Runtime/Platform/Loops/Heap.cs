@@ -17,7 +17,9 @@ internal sealed class Heap(bool isTrimmed, Guard guard)
     private long _released;
     private int _isCompacting;
 
-    /// <summary>Records that something large was in use and is garbage now. It is collected soon.</summary>
+    /// <summary>
+    /// Records that this many bytes were in use and have become garbage. They count towards the amount that triggers a collection.
+    /// </summary>
     public void Released(long bytes) => Interlocked.Add(ref _released, bytes);
 
     /// <summary>

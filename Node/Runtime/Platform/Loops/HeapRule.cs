@@ -2,7 +2,7 @@ namespace Wetware.Host.Platform.Loops;
 
 /// <summary>
 /// Decides when the heap is collected or compacted, from figures that are sampled at regular times. Each sample is called a look.
-/// It reads no clock.
+/// This class reads no clock.
 /// </summary>
 internal sealed class HeapRule
 {
@@ -27,8 +27,8 @@ internal sealed class HeapRule
     public const long CompactedBytesMax = 128L << 20;
 
     /// <summary>
-    /// Bytes of the largest heap that is compacted if the process is quiet and a third of its memory is free. The pause stays well below an
-    /// election timeout.
+    /// The size in bytes of the largest heap that is compacted if the process is quiet, and its free memory and garbage exceed half of its
+    /// allocated bytes. The pause stays well below an election timeout.
     /// </summary>
     public const long CompactedQuietBytesMax = 512L << 20;
 
@@ -45,8 +45,9 @@ internal sealed class HeapRule
     public const int QuietLooks = 8;
 
     /// <summary>
-    /// A large heap is collected again this many samples after a large change. The last collection may have begun while the memory of that
-    /// change was still in use. No statistic of the collector reveals such garbage, and an idle process would keep the memory for good.
+    /// After a burst of allocations or releases, a large heap is collected again at each of these numbers of samples. The last collection
+    /// may have begun while the memory of that burst was still in use. No statistic of the collector reveals such garbage, and an idle
+    /// process would keep the memory for good.
     /// </summary>
     private static readonly long[] s_rechecks = [16, 64, 256];
 

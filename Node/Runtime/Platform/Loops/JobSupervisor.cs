@@ -36,7 +36,7 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
     /// <summary>The clock by which the jobs run.</summary>
     public TimeProvider Time => time;
 
-    /// <summary>The jobs that have died, or keep failing.</summary>
+    /// <summary>A health condition for each job that has died, or keeps failing.</summary>
     public IEnumerable<HealthCondition> Conditions => _failed.Values;
 
     /// <summary>Watches a job. If the job fails, the node keeps running without it.</summary>
@@ -45,7 +45,7 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
     /// <param name="stop">
     /// The job's own signal to end. Any other cancellation counts as a failure, such as a timeout that has escaped.
     /// </param>
-    /// <returns>Completes with the job, and never fails.</returns>
+    /// <returns>A task that completes when the job ends, and never faults.</returns>
     public async Task WatchAsync(string name, Task job, CancellationToken stop)
     {
         try
@@ -63,7 +63,7 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
         }
     }
 
-    /// <summary>Called when a round has failed that will be repeated.</summary>
+    /// <summary>Called when one round (run) of a repeating job has failed, and will be retried.</summary>
     /// <param name="name">The job.</param>
     /// <param name="failure">The reason.</param>
     /// <param name="rounds">How many have failed in a row.</param>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Platform.Loops;
 
-/// <summary>The log messages of event loops. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages of event loops. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(12, LogLevel.Critical, "the {Loop} loop has failed; the node stops")]

@@ -24,7 +24,7 @@ internal sealed class Mailbox<T>(int offersMax)
     /// <summary>The number of waiting events. Safe for concurrent use.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Hands an event over.</summary>
+    /// <summary>Adds an event to the mailbox.</summary>
     /// <param name="item">The event.</param>
     /// <param name="isIdle">Whether the loop was idle. If so, the caller now owns it.</param>
     /// <returns>False if the loop has ended.</returns>
@@ -100,7 +100,7 @@ internal sealed class Mailbox<T>(int offersMax)
         }
     }
 
-    /// <summary>Releases the loop, unless an event has arrived.</summary>
+    /// <summary>Gives up the ownership of the loop. Returns false, and keeps the ownership, if an event is waiting.</summary>
     public bool TryEnd()
     {
         lock (_gate)
@@ -111,7 +111,10 @@ internal sealed class Mailbox<T>(int offersMax)
         }
     }
 
-    /// <summary>Takes the remaining events, after those that are left in the last list. Afterwards, nothing can be posted.</summary>
+    /// <summary>
+    /// Returns the events that are left in the list from the last <c>Take</c>, followed by the waiting ones. Afterwards, nothing can be
+    /// posted.
+    /// </summary>
     public List<T> Close()
     {
         lock (_gate)

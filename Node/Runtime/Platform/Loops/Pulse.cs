@@ -5,12 +5,13 @@ namespace Wetware.Host.Platform.Loops;
 
 /// <summary>
 /// A shared timer for a node's periodic background work (upkeep), driven by the tick of its Raft loop. Each wait ends at a whole multiple
-/// of its interval, so all of them wake the host's thread pool together. A .NET timer costs about five more wake-ups each time
+/// of its interval, so the waits wake the thread pool together. A .NET timer costs about five more wake-ups each time
 /// that it fires, which is more than the upkeep itself. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// Upkeep must go on when the Raft loop has ended or hangs: a node with a failed disk still drops revoked clients. So a .NET timer serves
-/// as a fallback. For example, the last tick is at 7.9 s, and a wait is due at 8 s. The timer ends it at 11 s, and later waits on time.
+/// as a fallback. For example, the last tick is at 7.9 s, and a wait is due at 8 s. The timer ends that wait at 11 s, after its grace
+/// period. It then ends all later waits at their due times.
 /// </remarks>
 internal sealed class Pulse
 {

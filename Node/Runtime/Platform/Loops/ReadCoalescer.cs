@@ -6,7 +6,7 @@ namespace Wetware.Host.Platform.Loops;
 /// Runs one expensive read at a time for all its callers. Those that call during a read share the next one, so no result is older than its
 /// call. Safe for concurrent use.
 /// </summary>
-/// <param name="read">Returns the result, or fails after a time. Callers must not change the result.</param>
+/// <param name="read">Does the read. It must have its own timeout. The callers share its result, so they must not change it.</param>
 internal sealed class ReadCoalescer<T>(Func<Task<T>> read) : Batcher<TaskCompletionSource<T>>
 {
     public Task<T> ReadAsync()

@@ -10,7 +10,9 @@ namespace Wetware.Host.Platform.Loops;
 /// </summary>
 internal static class Turns
 {
-    /// <summary>The number of turns that a thread runs for one event. Then the loop's own thread continues.</summary>
+    /// <summary>
+    /// The maximum number of turns that a thread runs after it has posted an event. Then the loop's own thread continues.
+    /// </summary>
     public const int Max = 16;
 
     [ThreadStatic]

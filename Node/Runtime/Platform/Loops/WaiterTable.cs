@@ -19,7 +19,7 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
 
     /// <summary>Adds a waiter, which must be passed to <see cref="WaitAsync"/>.</summary>
     /// <param name="key">What it waits for.</param>
-    /// <param name="condition">Must hold for it to wake; null if any wake of the key suffices.</param>
+    /// <param name="condition">Must return true for the waiter to wake; null if every <c>Wake</c> of the key may wake it.</param>
     /// <returns>Null if the condition holds already.</returns>
     public LinkedListNode<Waiter>? Add(TKey key, Func<bool>? condition = null)
     {

@@ -11,13 +11,14 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Platform.Net;
 
-/// <summary>Accepts connections on one listener, up to the limit, and logs the reason for the end of each.</summary>
+/// <summary>Accepts connections on one listener, up to <c>Limits.ConnectionsMax</c>, and logs the reason for the end of each.</summary>
 /// <param name="listener">The listener.</param>
 /// <param name="security">Does the handshake of each connection.</param>
 /// <param name="terminal">
-/// Creates the bootstrap capability of a connection. It calls back after a login, with whether the peer is a node of the cluster.
+/// Creates the bootstrap capability of a connection. After a login, the capability calls the given action, with true if the peer is a node
+/// of the cluster.
 /// </param>
-/// <param name="peers">Is charged for what connections hold.</param>
+/// <param name="peers">Limits the memory that the connections hold.</param>
 /// <param name="heap">Is notified of released memory, so that it can start a collection.</param>
 /// <param name="logger">Logs why connections end.</param>
 /// <param name="time">The clock of the node.</param>
@@ -240,7 +241,8 @@ internal sealed class ConnectionServer(
             : new CallPace(Limits.WastedCallsPerSecondMax, time) { MayPause = mayPause };
 
     /// <summary>
-    /// Counts a failed connection against its address. Connections that this node has dismissed are not counted: they may be honest.
+    /// Counts a failed connection against its address, whose new connections are delayed if many fail. Connections that this node has
+    /// closed for a timeout or to make room are not counted: their peers may be honest.
     /// </summary>
     private void Blame(IPAddress address)
     {
@@ -256,7 +258,7 @@ internal sealed class ConnectionServer(
 
     private bool MayPause(string remote, bool isMember)
     {
-        // Never pause a member's connection: that would stop Raft too, and clients could cause it with calls that the member relays.
+        // Never pause a member's connection: that would stop Raft too, and clients could cause the pause with calls that the member relays.
         if (isMember)
         {
             return false;

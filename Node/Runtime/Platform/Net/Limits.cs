@@ -9,8 +9,8 @@ internal static class Limits
     public const int ConnectionsMax = 4_096;
 
     /// <summary>
-    /// The maximum number of connections without a login: a quarter of all, so that the rest is left for members and clients that are
-    /// logged in. At this limit the oldest one is closed.
+    /// The maximum number of connections without a login: a quarter of <c>ConnectionsMax</c>, so that the rest is left for members and
+    /// clients that are logged in. At this limit the oldest one is closed.
     /// </summary>
     public const int StrangersMax = 1_024;
 
@@ -65,8 +65,8 @@ internal static class Limits
     public const int LoginSecondsMax = 15;
 
     /// <summary>
-    /// Seconds for which a client may be silent while calls wait for it, for example calls to a service that it provides. TCP also waits
-    /// this long for a lost host.
+    /// Seconds for which a client may be silent while calls wait for it, for example calls to a service that it provides. Then its
+    /// connection is closed. The TCP timeout for a lost host is the same.
     /// </summary>
     public const int SilenceSecondsMax = 30;
 

@@ -31,7 +31,7 @@ internal sealed class ListenerPair : IDisposable
     /// <param name="network">The network of the node.</param>
     /// <param name="name">The address as the user wrote it.</param>
     /// <param name="endPoint">An address and port, or a path, which does not support datagrams.</param>
-    /// <param name="bind">Binds the datagrams.</param>
+    /// <param name="bind">Creates the datagram socket, bound to the given address.</param>
     /// <exception cref="WetwareException">The address is in use, or does not belong to this host.</exception>
     public static ListenerPair Listen(NodeNetwork network, string name, EndPoint endPoint, Func<IPEndPoint, Socket> bind)
     {

@@ -11,7 +11,7 @@ internal static class LocalNeighbours
     /// </summary>
     private const int DnsPort = 53;
 
-    /// <summary>Whether a node listens on loopback only, and no other node listens on this host. False if that is unknown.</summary>
+    /// <summary>Whether this node listens on loopback only, and no other node listens on this host. False if that is unknown.</summary>
     /// <param name="own">Where the node listens.</param>
     /// <param name="network">The network of the node.</param>
     public static bool AreNone(IReadOnlyList<EndPoint> own, NodeNetwork network)

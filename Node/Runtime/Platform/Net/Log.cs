@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Platform.Net;
 
-/// <summary>The log messages of connections. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages of connections. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(20, LogLevel.Debug, "connection from {Remote} closed: {Reason}")]

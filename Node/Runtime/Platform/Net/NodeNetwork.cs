@@ -8,7 +8,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Platform.Net;
 
 /// <summary>The network of a node's environment: the source of its sockets, names and interfaces. Safe for concurrent use.</summary>
-/// <param name="links">The links of a test cluster; otherwise null.</param>
+/// <param name="links">The network that a test cluster puts between its nodes; null outside a test cluster.</param>
 [SuppressMessage("Performance", "CA1822", Justification = "Only a part that was given the network may use it.")]
 internal sealed class NodeNetwork(INetwork? links = null)
 {

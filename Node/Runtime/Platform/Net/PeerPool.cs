@@ -96,7 +96,9 @@ internal sealed class PeerPool : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens a connection that is not the pool's, with no timeout but the caller's. The caller owns it.</summary>
+    /// <summary>
+    /// Opens a connection outside the pool, which the caller must dispose. The attempt has no timeout except <c>limit</c>.
+    /// </summary>
     /// <exception cref="WetwareException">The peer cannot be reached.</exception>
     public Task<RemoteNode> OpenAsync(PeerId peer, Multiaddr address, CancellationToken limit) =>
         (_dialer with { Timeout = Timeout.InfiniteTimeSpan }).DialAsync(address, peer, limit);
@@ -223,8 +225,8 @@ internal sealed class PeerPool : IAsyncDisposable
         }
 
         /// <summary>
-        /// Closes a connection. Its references are not disposed, because calls may be starting on it, which then fail as disconnected. The
-        /// garbage collector frees them.
+        /// Closes a connection. Its capabilities are not disposed, because other threads may be starting calls on them. Those calls then
+        /// fail as disconnected, and the garbage collector frees the capabilities.
         /// </summary>
         private static async Task DropAsync(Task<RemoteNode>? old)
         {
@@ -265,8 +267,8 @@ internal sealed class PeerPool : IAsyncDisposable
         }
 
         /// <summary>
-        /// Dials directly, and then through relays. Relays are skipped for this attempt if the last connection was direct and the
-        /// peer now refuses: it has most likely ended, and relaying would load the other nodes during their election.
+        /// Dials directly, and then through relays. Relays are skipped for this attempt if the last connection was direct and the peer now
+        /// refuses connections: its process has most likely ended, and relaying would load the other nodes during their election.
         /// </summary>
         private async Task<RemoteNode> ConnectAsync(PeerId peer, IEnumerable<Multiaddr> addresses, bool wasDirect)
         {

@@ -50,7 +50,7 @@ internal sealed class ResolvedNames(NodeNetwork network, TimeProvider clock)
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException)
         {
-            // The old address stays, and the name is resolved again at its next use.
+            // The old address stays, and the name is resolved again at its first use after s_fresh has passed.
         }
     }
 

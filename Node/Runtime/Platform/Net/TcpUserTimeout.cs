@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace Wetware.Host.Platform.Net;
 
 /// <summary>
-/// Sets TCP_USER_TIMEOUT on sockets. Keep-alive probes only an idle connection. With data in flight to a vanished peer, Linux
-/// retransmits for 15 minutes, and the programs of that peer's session would keep running for that long.
+/// Sets TCP_USER_TIMEOUT on sockets. TCP keep-alive is not enough, because it checks only idle connections. With data in flight to a
+/// vanished peer, Linux retransmits for 15 minutes, and the programs of that peer's session would keep running for that long.
 /// </summary>
 internal static class TcpUserTimeout
 {
@@ -12,7 +12,8 @@ internal static class TcpUserTimeout
     private const int Option = 18;
 
     /// <summary>
-    /// The timeout. TCP_USER_TIMEOUT also overrides the keep-alive timeout, so this value equals the total time of the keep-alive probes.
+    /// How long sent data may stay unacknowledged before the connection is closed. TCP_USER_TIMEOUT also overrides the keep-alive timeout,
+    /// so this value equals the total time of the keep-alive probes.
     /// </summary>
     private const int Milliseconds = 30_000;
 

@@ -6,7 +6,7 @@ namespace Wetware.Host.Platform.Net;
 /// <summary>A connection that has not logged in yet. Its handshake and its login each have a time limit.</summary>
 /// <param name="remote">The address that it comes from; <see cref="IPAddress.None"/> for a Unix socket.</param>
 /// <param name="clock">The clock for the time limits.</param>
-/// <param name="stop">Ends the waiting too.</param>
+/// <param name="stop">Cancels <c>Token</c> when the node stops.</param>
 internal sealed class UnauthenticatedConnection(IPAddress remote, TimeProvider clock, CancellationToken stop) : IDisposable
 {
     private readonly CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -18,7 +18,7 @@ internal sealed class UnauthenticatedConnection(IPAddress remote, TimeProvider c
     /// </summary>
     public IPAddress Address { get; } = NetworkOf(remote);
 
-    /// <summary>Cancelled when the time limit has ended.</summary>
+    /// <summary>Cancelled when the time limit has passed, the connection is dismissed, or the node stops.</summary>
     public CancellationToken Token => _end.Token;
 
     /// <summary>The time since the connection was accepted.</summary>
@@ -27,7 +27,10 @@ internal sealed class UnauthenticatedConnection(IPAddress remote, TimeProvider c
     /// <summary>Starts a new time limit for the next step.</summary>
     public void Expect(int seconds) => _end.CancelAfter(TimeSpan.FromSeconds(seconds));
 
-    /// <summary>Ends the wait at once. Safe for concurrent use. Does nothing if the connection has ended.</summary>
+    /// <summary>
+    /// Cancels <c>Token</c> at once, so that the connection is closed without a login. Safe for concurrent use. Does nothing if the
+    /// connection has ended.
+    /// </summary>
     public void Dismiss()
     {
         try

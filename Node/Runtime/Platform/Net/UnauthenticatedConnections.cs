@@ -12,7 +12,7 @@ internal sealed class UnauthenticatedConnections(int perAddressMax, int max)
 {
     private readonly Lock _gate = new();
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>The connections, the oldest first.</summary>
     private readonly List<UnauthenticatedConnection> _all = [];
 
     /// <summary>Adds a connection. If there are too many, the oldest one is dismissed.</summary>

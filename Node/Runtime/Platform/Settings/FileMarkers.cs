@@ -65,7 +65,10 @@ internal static class FileMarkers
 
     private static string[] LinesOf(string text) => text.TrimStart('\uFEFF').Split('\n', StringSplitOptions.TrimEntries);
 
-    /// <summary>Any text can follow the name. Otherwise, a cut could turn the comment "# wetware-end of the roles" into a marker.</summary>
+    /// <summary>
+    /// A line is a marker whatever text follows the name. If only the bare name counted, "# wetware-end of the roles" could be an ordinary
+    /// comment in the middle of a file. A cut right after "end" would turn it into the end marker, and the file would look complete.
+    /// </summary>
     private static bool IsMarker(string line, string name) =>
         line.StartsWith('#') && line.AsSpan().TrimStart("# \t").StartsWith(name, StringComparison.OrdinalIgnoreCase);
 }

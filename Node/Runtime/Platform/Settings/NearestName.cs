@@ -3,7 +3,9 @@ namespace Wetware.Host.Platform.Settings;
 /// <summary>Suggests a name for a mistyped one.</summary>
 internal static class NearestName
 {
-    /// <summary>" Did you mean 'x'?" if a name is similar enough; empty if none is.</summary>
+    /// <summary>
+    /// Returns "; did you mean 'x'?" with the nearest of the names, to append to a message; empty if none is similar enough.
+    /// </summary>
     public static string Advice(string typed, IEnumerable<string> names)
     {
         var nearest = names.Select(name => (Name: name, Edits: Edits(typed, name))).DefaultIfEmpty().MinBy(static found => found.Edits);

@@ -32,7 +32,9 @@ internal sealed class Setting
     /// <summary>The name of the property.</summary>
     public string Property { get; }
 
-    /// <summary>Its name in files. The flag has two dashes before it.</summary>
+    /// <summary>
+    /// The setting's name in configuration files, such as <c>join-timeout</c>. The command-line flag is this name after two dashes.
+    /// </summary>
     public string Name { get; }
 
     public SettingKind Kind { get; }
@@ -85,8 +87,8 @@ internal sealed class Setting
 
     /// <summary>Parses the texts of a value.</summary>
     /// <param name="texts">The texts: a single one unless the setting is a list.</param>
-    /// <param name="value">Null if they are refused.</param>
-    /// <returns>Why they are invalid, to follow the name of the setting; null if they are valid.</returns>
+    /// <param name="value">The parsed value. It is meaningful only if the method returns null.</param>
+    /// <returns>Why the texts are invalid, as a phrase that follows the name of the setting in a message; null if they are valid.</returns>
     public string? Read(IReadOnlyList<string> texts, out object? value)
     {
         value = null;
@@ -119,7 +121,9 @@ internal sealed class Setting
         }
     }
 
-    /// <summary>Sets the property of a record. No other code may have a reference to the record or to a nested one.</summary>
+    /// <summary>
+    /// Sets the property of an options record in place. So no other code may have a reference to the record or to a nested one.
+    /// </summary>
     public void Set(object options, object? value) => _path[^1].SetValue(Owner(options), value);
 
     /// <summary>The value as text, with one text per entry of a list.</summary>
@@ -132,7 +136,7 @@ internal sealed class Setting
             var value => [SettingText.Format(value, IsSize)],
         };
 
-    /// <summary>Why a value is invalid; null if it is valid.</summary>
+    /// <summary>Why this setting's value in an options record is outside the allowed range; null if it is within it.</summary>
     public string? Check(object options) =>
         (_attribute.Min ?? _attribute.Max) is not null && Get(options) is { } value && Refuse(value) is { } why
             ? $"{Property} {why}"

@@ -7,7 +7,7 @@ namespace Wetware.Host.Platform.Settings;
 /// <summary>Converts values to text and back, with the reader that fits their type.</summary>
 internal static class SettingText
 {
-    /// <summary>Parses a value. A number counts as a size.</summary>
+    /// <summary>Parses a value. A whole number is parsed as a size, so it can have a unit such as MiB.</summary>
     /// <param name="type">The type of the value. A nullable type counts as its underlying type.</param>
     /// <param name="text">The text from the user.</param>
     /// <returns>Null if the text is invalid.</returns>

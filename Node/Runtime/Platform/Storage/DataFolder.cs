@@ -10,8 +10,10 @@ namespace Wetware.Host.Platform.Storage;
 /// The data folder of a node: its identity, the remembered peers, and the log. One process at a time uses it. Only its user can read it.
 /// Layout: <c>identity.pem</c> (PKCS #8), <c>peers</c> (a sample of the cluster, see pex.capnp), <c>revocations</c> (lines of
 /// base64), <c>policy</c> (of the cluster), <c>alone</c> (when this node was last the only voter),
-/// <c>security</c> (the options that must not be left out), <c>new</c> (see <see cref="FolderHistory"/>),
-/// <c>restricted</c> (the allowed peers with a section in the policy file), <c>log/</c>, <c>payloads/</c> (scratch space, deleted at each start), <c>lock</c>.
+/// <c>security</c> (the security options, which a later start must not omit), <c>new</c> (see <see cref="FolderHistory"/>),
+/// <c>restricted</c> (the allowed peers with a section in the policy file), <c>sequence</c> (the first gossip sequence number of the last
+/// run), <c>superseded</c> (present once a recovery has replaced the cluster), <c>log/</c>, <c>blobs/</c>, <c>payloads/</c> (scratch files
+/// of earlier versions, which a start deletes), <c>lock</c>.
 /// </summary>
 internal sealed class DataFolder : IDisposable
 {
@@ -55,7 +57,7 @@ internal sealed class DataFolder : IDisposable
 
     public bool HasBlobs => Directory.Exists(BlobFolder);
 
-    /// <summary>The files directly in the folder and in that of the log.</summary>
+    /// <summary>The files directly in this folder and directly in the log's folder.</summary>
     public IEnumerable<string> Files => Directory.EnumerateFiles(FullPath).Concat(Directory.EnumerateFiles(LogFolder));
 
     /// <summary>The default file for the node's key.</summary>
@@ -137,8 +139,8 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>
-    /// Removes the permissions of other users. The folder itself does not change if it contains other files or is public. The key does not
-    /// change either: a key that others could read is rejected when it is loaded.
+    /// Removes the permissions of other users. The folder itself keeps its permissions if it contains files that are not the node's, or is
+    /// public like /tmp. The key file keeps them too: a key that others could read is rejected when it is loaded.
     /// </summary>
     /// <returns>
     /// The number of files and folders that others could use, and why their permissions could not be changed, if that failed.
@@ -195,7 +197,7 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>
     /// Returns the first sequence number for this run's gossip records: the current time in microseconds. If the clock was set back, the
-    /// number continues after those of the last run, because other members take the higher number for the newer record.
+    /// number continues after those of the last run, because other members regard the record with the higher number as the newer one.
     /// </summary>
     /// <param name="now">The wall clock.</param>
     /// <param name="behind">How far the clock is behind the last start; zero if it is not.</param>
@@ -298,7 +300,7 @@ internal sealed class DataFolder : IDisposable
     public string SetLogAside(DateTimeOffset now)
     {
         var kept = $"{LogFolder}.damaged-{now.UtcDateTime.ToString("yyyyMMddTHHmmssZ", CultureInfo.InvariantCulture)}";
-        // Mark the renamed log as old, so that a start that fails later does not remove it as one of its new files.
+        // Count the renamed log as content from before this start. Otherwise, if this start fails, ForgetNew would remove it as a new file.
         _before.Add(kept);
         DiskSync.Rename(LogFolder, kept);
         return kept;
@@ -346,7 +348,9 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Exempts a file from <see cref="ForgetNew"/>.</summary>
     public void Keep(string file) => _before.Add(file);
 
-    /// <summary>Changes files of the folder. <see cref="Dispose"/> waits for it. Safe for concurrent use.</summary>
+    /// <summary>
+    /// Runs an action that changes files of the folder. <see cref="Dispose"/> waits for the action. Safe for concurrent use.
+    /// </summary>
     /// <exception cref="IOException">The folder is disposed, so it may belong to another node.</exception>
     public void Change(Action change)
     {
@@ -399,7 +403,7 @@ internal sealed class DataFolder : IDisposable
         Remove(WasUsed && Directory.Exists(scratch) ? Directory.GetDirectories(scratch, "????????.???") : [], isWhole: true);
     }
 
-    /// <summary>Removes as many entries as possible. Errors are ignored.</summary>
+    /// <summary>Removes files and folders in order. It stops silently at the first error.</summary>
     private static void Remove(IEnumerable<string> entries, bool isWhole)
     {
         try

@@ -78,7 +78,8 @@ internal sealed class FolderHistory
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Ignore the failure. The next start can still join the other cluster, for which this node has abandoned its empty one.
+            // Ignore the failure. This node is abandoning its empty cluster in favour of another one, and the next start can join that one
+            // without the marker.
         }
     }
 

@@ -22,7 +22,10 @@ internal static class FolderModes
         AttributesToSkip = FileAttributes.ReparsePoint,
     };
 
-    /// <summary>Removes the permissions of other users from files and folders, including the content of the folders.</summary>
+    /// <summary>
+    /// Removes the permissions of other users from the given files and folders. It does not recurse: use <c>Within</c> to list the content
+    /// of a folder.
+    /// </summary>
     /// <returns>
     /// The number of files and folders that others could use, and why their permissions could not be changed, if that failed.
     /// </returns>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Platform.Storage;
 
-/// <summary>The log messages about the data folder. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages about the data folder. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(

@@ -16,7 +16,9 @@ internal static class PolicyCopy
     public static string Seal(string policy) =>
         policy.Length == 0 ? "" : FormattableString.Invariant($"{policy}{Prefix}{Crc32C.Of(Encoding.UTF8.GetBytes(policy)):x8}\n");
 
-    /// <summary>Returns the policy in the content of a file; null if the checksum does not match.</summary>
+    /// <summary>
+    /// Returns the policy in the content of a file; null if the checksum does not match. Content without a checksum is returned as it is.
+    /// </summary>
     public static string? Open(string file)
     {
         var end = file.LastIndexOf(Prefix, StringComparison.Ordinal);
