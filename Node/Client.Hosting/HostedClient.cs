@@ -6,7 +6,7 @@ using Wetware.Core;
 namespace Wetware.Client.Hosting;
 
 /// <summary>A client that connects and closes with the host.</summary>
-/// <param name="client">A client that has not dialed yet; owned.</param>
+/// <param name="client">A client that has not dialed yet. This service disposes of it.</param>
 /// <param name="logger">The log.</param>
 /// <param name="lifetime">Tells when the host begins to stop.</param>
 /// <param name="application">The health conditions of the host's consumers, singletons and queues.</param>

@@ -20,7 +20,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
     /// <summary>Adds a connection to a host, with its checks for readiness, traffic and liveness.</summary>
     /// <param name="services">The host's services.</param>
     /// <param name="isNode">Whether it is a node.</param>
-    /// <param name="name">The name of the readiness check.</param>
+    /// <param name="name">The name of the readiness check. The other two checks append "-traffic" and "-live" to it.</param>
     /// <param name="create">Creates the node or client, which must not do I/O before its start.</param>
     /// <exception cref="InvalidOperationException">The host already has a node or a client.</exception>
     public static void Register<T>(IServiceCollection services, bool isNode, string name, Func<IServiceProvider, T> create)

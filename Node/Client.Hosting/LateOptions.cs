@@ -6,9 +6,9 @@ using Microsoft.Extensions.Primitives;
 namespace Wetware.Client.Hosting;
 
 /// <summary>
-/// Lets an options callback see the host's final configuration. The callback runs at once, because existing programs catch its
-/// errors there. It may have side effects, such as counting ports, so it runs again only if configuration that it has read has
-/// changed.
+/// Lets an options callback see the host's final configuration. The callback runs at once, because existing applications catch its errors
+/// where they register their services. It may have side effects, such as counting ports, so it runs again only if configuration that it has
+/// read has changed.
 /// </summary>
 internal static class LateOptions
 {

@@ -4,7 +4,9 @@ using Wetware.Core;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Connects the consumers of a session to the logger of its node or host.</summary>
+/// <summary>
+/// Writes the failures of a session that no caller receives, such as those of its consumers, to the logger of its node or host.
+/// </summary>
 internal static partial class SessionLog
 {
     /// <summary>Returns a value for <see cref="SessionOwner.Log"/>.</summary>

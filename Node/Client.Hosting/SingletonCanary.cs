@@ -7,8 +7,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Client.Hosting;
 
 /// <summary>
-/// Runs a singleton on the first copy (running instance of the application) of a new build, before that copy is ready. Safe for concurrent
-/// use.
+/// Runs a singleton (a hosted service that runs only where its lock is held) on the first copy (running instance of the application) of a
+/// new build, before that copy is ready. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// Copies 1 to 3 have build A, and copy 3 holds the lock. In build B, the service throws. Left alone, B would replace copies 1 and 2, and
@@ -18,8 +18,8 @@ namespace Wetware.Client.Hosting;
 /// </remarks>
 /// <param name="name">The name of the lock.</param>
 /// <param name="build">From <see cref="BuildOf"/>.</param>
-/// <param name="keys">The keys.</param>
-/// <param name="health">What the service does on this copy.</param>
+/// <param name="keys">The key-value store, which holds the list of working builds and the request for the lock.</param>
+/// <param name="health">Tells whether the service runs, has failed or waits for its lock on this copy.</param>
 /// <param name="logger">The log.</param>
 internal sealed partial class SingletonCanary(string name, string build, KeyClient keys, SingletonHealth health, ILogger logger)
 {
@@ -118,7 +118,8 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
     }
 
     /// <summary>
-    /// Cancels a run when another build asks for the lock. Returns when the run is cancelled, or the request's key cannot be watched.
+    /// Cancels this copy's run of the service when another build asks for the lock. Returns when the run is cancelled, or the request's key
+    /// cannot be watched.
     /// </summary>
     public async Task WatchAsync(CancellationTokenSource run)
     {

@@ -9,7 +9,7 @@ namespace Wetware.Client.Hosting;
 /// <summary>
 /// Runs a hosted service whenever this host holds its lock. Invariant: it releases the lock only after the service has ended.
 /// </summary>
-/// <param name="locks">The locks.</param>
+/// <param name="locks">The client through which the lock is acquired.</param>
 /// <param name="name">The name of the lock.</param>
 /// <param name="options">Its options.</param>
 /// <param name="scopes">Creates the scope of each run.</param>
@@ -123,7 +123,7 @@ internal sealed partial class SingletonRunner(
         }
     }
 
-    /// <summary>Returns null if the host stops, or its client is closed.</summary>
+    /// <summary>Waits for the lock, and retries after failures. Returns null if the host stops, or its client is closed.</summary>
     private async Task<LockHandle?> TryAcquireAsync(CancellationToken stop)
     {
         for (var retry = new Retry(s_delay) { DelayMax = s_delayMax }; !stop.IsCancellationRequested; )

@@ -11,14 +11,17 @@ namespace Wetware.Client.Hosting;
 public static class SingletonServiceCollectionExtensions
 {
     /// <summary>
-    /// Runs a hosted service on the one instance that holds its lock. It moves when that instance stops, dies or loses the cluster, and
-    /// when the service throws. Each run gets a new scope and a new <typeparamref name="TService"/>, whose constructor can take the <see
-    /// cref="ILockHandle"/>. A service that ends without an exception keeps the lock, so it is not started again while its host runs.
+    /// Runs a hosted service on the one instance that holds its lock. The service moves to another instance when that instance stops, dies
+    /// or loses the cluster, and when the service throws. Each run gets a new scope and a new <typeparamref name="TService"/>, whose
+    /// constructor can take the <see cref="ILockHandle"/>. A service that ends without an exception keeps the lock, so it is not started
+    /// again while its host runs.
     /// </summary>
     /// <typeparam name="TService">The service, usually a <see cref="BackgroundService"/>.</typeparam>
     /// <param name="services">The host's services, with a node or a client. If they have a <see cref="LockClient"/>, that is used.</param>
     /// <param name="name">The name of the lock; by default, the full name of the type.</param>
-    /// <param name="options">The time to live of the lock, and the number of instances; the defaults if null.</param>
+    /// <param name="options">
+    /// The time to live of the lock, and the number of instances that can hold it at once; the defaults if null.
+    /// </param>
     /// <exception cref="WetwareException">The name or an option is invalid.</exception>
     /// <exception cref="InvalidOperationException">The host already has a singleton with this name.</exception>
     public static IServiceCollection AddWetwareSingleton<

@@ -22,8 +22,8 @@ namespace Wetware.Host;
 /// Works on the data folder of a stopped node. The old log is kept next to the new one.
 /// </summary>
 /// <remarks>
-/// The node becomes a new member with a new history. Messages to its old member number are ignored. Old members that return with their old
-/// data are not admitted.
+/// The node becomes a new member, of a cluster with a new identity. Raft messages to its old node id are ignored. Old members that return
+/// with their old data are not admitted.
 /// </remarks>
 public sealed class ClusterRecovery : IDisposable
 {
@@ -51,13 +51,15 @@ public sealed class ClusterRecovery : IDisposable
     /// <summary>The voters, according to the folder's log.</summary>
     public IReadOnlyList<NodeId> Voters { get; private set; } = [];
 
-    /// <summary>The index of the new cluster's last entry.</summary>
+    /// <summary>The index of the last entry of group 1 that the new cluster keeps.</summary>
     public LogIndex Last { get; private set; }
 
     /// <summary>The highest index that is known to be committed. Later entries may never have been acknowledged.</summary>
     public LogIndex Committed { get; private set; }
 
-    /// <summary>The number of damaged entries. They are lost, with all entries after them.</summary>
+    /// <summary>
+    /// The number of entries of group 1 that are lost to damage: the first entry that cannot be applied, and all entries after it.
+    /// </summary>
     public ulong Damaged { get; private set; }
 
     /// <summary>The folder with the old log; null before <see cref="Run()"/>.</summary>
@@ -148,7 +150,7 @@ public sealed class ClusterRecovery : IDisposable
         ]);
     }
 
-    /// <summary>Writes the new log and replaces the old one.</summary>
+    /// <summary>Writes the new log, and puts it in the place of the old one.</summary>
     /// <exception cref="StorageException">The disk is full or has failed. The old log is unchanged.</exception>
     /// <exception cref="WetwareException">The most up-to-date folder belongs to a removed member. Nothing has changed.</exception>
     public void Run() => Run(force: false);

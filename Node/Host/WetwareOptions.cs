@@ -17,7 +17,7 @@ public sealed record WetwareOptions : RuntimeOptions
     /// <inheritdoc cref="RuntimeOptions.Default"/>
     public static new WetwareOptions Default { get; } = new();
 
-    /// <summary>The options that can be given as text.</summary>
+    /// <summary>The options that can be set from text, as in a configuration file.</summary>
     internal static IReadOnlyList<Setting> Settings => field ??= Setting.Of(typeof(WetwareOptions));
 
     /// <summary>

@@ -36,8 +36,9 @@ public static class ClusterLevel
     internal const int Eighth = 8;
 
     /// <summary>
-    /// The highest level as a constant, which the compiler copies into the code that implements it. So a runtime never claims the level of
-    /// a later build of this assembly, as it would with <see cref="Max"/>.
+    /// The highest level as a constant, which the compiler copies into the code that implements it. So a runtime assembly that is loaded
+    /// with a later build of this assembly still reports only the level that it implements. With <see cref="Max"/>, it would report the
+    /// later build's level.
     /// </summary>
     internal const int Implemented = Eighth;
 

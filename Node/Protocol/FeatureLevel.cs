@@ -48,7 +48,7 @@ internal static class FeatureLevel
     /// <summary>Crawls have fields, logins, link checks and cookies for whole domains, and record their level.</summary>
     public const int CrawlOptions = ClusterLevel.Second;
 
-    /// <summary>Limits in a policy accept more units.</summary>
+    /// <summary>Limits in an access policy accept more units.</summary>
     public const int PolicyUnits = ClusterLevel.Second;
 
     /// <summary>Limits in a policy accept spellings such as <c>10 gigabytes</c>.</summary>
@@ -69,7 +69,7 @@ internal static class FeatureLevel
     /// <summary>Crawls wait for hosts that are down, and support accepted statuses, fragment checks and patterns for extraction.</summary>
     public const int CrawlOutages = ClusterLevel.Fourth;
 
-    /// <summary>A crawl can fetch the assets of a page outside its scope.</summary>
+    /// <summary>A crawl can fetch the assets of a page regardless of its depth limit and its include patterns.</summary>
     public const int PageRequisites = ClusterLevel.Fifth;
 
     /// <summary>The cluster keeps programs running, and a policy can grant <c>detach</c>.</summary>
@@ -95,7 +95,10 @@ internal static class FeatureLevel
     /// <summary>A waiter for a lock is woken only when the lock may be free for it.</summary>
     public const int TicketWatches = ClusterLevel.Fifth;
 
-    /// <summary>The commands that manage queues take idempotency keys, and their records have room for the summary of a queue.</summary>
+    /// <summary>
+    /// The commands that manage queues take idempotency keys, and the records that store their results have room for the summary of a
+    /// queue.
+    /// </summary>
     public const int IdempotentAdministration = ClusterLevel.Sixth;
 
     /// <summary>Every group stores the idempotency records of the requests that manage its queues.</summary>
@@ -118,7 +121,7 @@ internal static class FeatureLevel
     /// <summary>Leaders pause together, so that a backup of several groups shows one consistent moment.</summary>
     public const int BackupCuts = ClusterLevel.Eighth;
 
-    /// <summary>A member can be marked as drained.</summary>
+    /// <summary>A member can be marked as drained, so that it gets no new votes, replicas, programs or blobs.</summary>
     public const int Drains = ClusterLevel.Eighth;
 
     /// <summary>Leaders publish recurring messages on schedules.</summary>

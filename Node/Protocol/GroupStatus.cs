@@ -22,10 +22,10 @@ public sealed record GroupStatus
     /// <summary>The highest index that is known to be committed.</summary>
     public LogIndex Commit { get; init; }
 
-    /// <summary>The highest index that the state machine has applied.</summary>
+    /// <summary>The highest index that this replica has applied to its state.</summary>
     public LogIndex Applied { get; init; }
 
-    /// <summary>The digest (a hash of the state) of the state machine at <see cref="Applied"/>.</summary>
+    /// <summary>The digest (a hash) of this replica's state at <see cref="Applied"/>.</summary>
     public ulong Digest { get; init; }
 
     /// <summary>The voting members.</summary>
@@ -76,7 +76,7 @@ public sealed record GroupStatus
     /// <summary>Whether this node has no vote, and its leader plans one for it. It is set only in a node's own status.</summary>
     internal bool AwaitsVote { get; init; }
 
-    /// <summary>Whether the node is stopping. It is set only in the statuses that members collect from each other.</summary>
+    /// <summary>The phase of the node's graceful stop. It is set only in the statuses that members collect from each other.</summary>
     internal Departure Departure { get; init; }
 
     /// <summary>

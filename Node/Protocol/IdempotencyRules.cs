@@ -6,14 +6,14 @@ using Wetware.Core;
 namespace Wetware.Protocol;
 
 /// <summary>
-/// The rules for idempotency keys, which are the same in every API and for every service. The command that carries a key stores its own
-/// result, in the state that it changes.
+/// The rules for idempotency keys, which are the same in every API and for every service. A command with such a key stores its result in
+/// the same replicated state that it changes, and a repeat of the command gets that result.
 /// </summary>
 internal static class IdempotencyRules
 {
     public const int KeyCharsMax = 255;
 
-    /// <summary>How long a key is remembered. After it, the same request takes effect again.</summary>
+    /// <summary>How long a key is remembered. After that time, the same request takes effect again.</summary>
     public static TimeSpan DefaultLifetime => TimeSpan.FromHours(1);
 
     /// <summary>The hash of a caller's key, which is all that the cluster stores of it.</summary>

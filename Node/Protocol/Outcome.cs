@@ -6,7 +6,7 @@ namespace Wetware.Protocol;
 /// <summary>The outcome of proposing a command to the Raft log.</summary>
 /// <param name="Kind">The kind of outcome.</param>
 /// <param name="Index">The index of the committed entry; otherwise zero.</param>
-/// <param name="Reply">The reply of the state machine if the entry is committed; otherwise empty. The receiver owns it.</param>
+/// <param name="Reply">The reply to the applied command if the entry is committed; otherwise empty. The receiver owns it.</param>
 /// <param name="Reason">Why the entry is not known to be committed; otherwise empty.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Outcome(OutcomeKind Kind, LogIndex Index, ReadOnlyMemory<byte> Reply, string Reason)

@@ -54,7 +54,7 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
         _pool = null;
     }
 
-    /// <summary>Called when a run has ended without a failure.</summary>
+    /// <summary>Called when the consumer has stopped processing its queue without a failure.</summary>
     public void OnDrained()
     {
         _consumption = _pool?.HasLeased == true ? null : _consumption;

@@ -7,7 +7,7 @@ namespace Wetware.Client.Hosting;
 
 /// <summary>
 /// Opens the queue of a hosted consumer. <see cref="QueueConsumerOptions.CreateWith"/> changes no existing queue, so a health condition is
-/// reported if the existing queue is missing one of these options.
+/// reported if the existing queue lacks an option that <c>CreateWith</c> sets.
 /// </summary>
 internal sealed partial class ConsumerQueue(string name, QueueOptions? createWith, WetwareSession session, ILogger logger)
 {

@@ -141,7 +141,7 @@ internal sealed partial class HostedConsumer : BackgroundService
         }
     }
 
-    /// <summary>Processes messages until the stop, or until a handler cannot be created.</summary>
+    /// <summary>Processes messages until the token is cancelled, or until a handler cannot be created.</summary>
     private async Task RunAsync(PartitionedQueue queue, HandlerOptions handling, CancellationToken stop)
     {
         using var run = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -160,7 +160,7 @@ internal sealed partial class HostedConsumer : BackgroundService
             var scope = _scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                // A shareable handler may outlive this scope, because it takes nothing from it.
+                // A handler that all messages share can safely outlive this scope, because it holds no scoped service.
                 var handler = scope.ServiceProvider.GetRequiredService(_plan.Handler);
                 _shared = _plan.IsShared ? handler : null;
             }

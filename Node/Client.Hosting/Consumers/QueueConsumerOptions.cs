@@ -14,9 +14,9 @@ public sealed record QueueConsumerOptions
     public HandlerOptions Handling { get; init; } = HandlerOptions.Default;
 
     /// <summary>
-    /// The options with which the queue is created, if it does not exist when the consumer starts; null to wait for it. An existing queue
-    /// is used as it is, with its partitions; if it is missing one of these options, a health condition reports that. Producers need not
-    /// repeat the options.
+    /// The options with which the queue is created, if it does not exist when the consumer starts; null to wait until someone else creates
+    /// the queue. An existing queue is used as it is, with its partitions; if it is missing one of these options, a health condition
+    /// reports that. Producers need not repeat the options.
     /// </summary>
     public QueueOptions? CreateWith { get; init; } = QueueOptions.Default;
 }

@@ -22,8 +22,8 @@ internal sealed partial class DeclarationKeeper(
 )
 {
     /// <summary>
-    /// A copy of an earlier build claims the record to take over, as after a rollback. Copies of the later build have this long to reject
-    /// the claim. They check several times within it.
+    /// A copy of an earlier build marks the record as claimed, to put its own settings in force again, as after a rollback. Copies of the
+    /// later build have this long to reject the claim by removing the mark. They read the record several times in that period.
     /// </summary>
     private static readonly TimeSpan s_claimWinsAfter = TimeSpan.FromMinutes(1);
 
@@ -39,14 +39,18 @@ internal sealed partial class DeclarationKeeper(
     /// </summary>
     public bool HasCreated { get; set; }
 
-    /// <param name="queue">Identifies the queue.</param>
+    /// <param name="queue">
+    /// The identity of the queue. If it differs from the one in the record, all declared settings are applied again.
+    /// </param>
     /// <param name="check">
     /// Throws if the settings with the given names cannot work, so that they do not replace those of the running build.
     /// </param>
     /// <param name="apply">Applies the settings with the given names to the queue or recurring publish.</param>
     /// <param name="stop">Cancels the calls.</param>
     /// <returns>Whether any settings were applied.</returns>
-    /// <exception cref="WetwareException">Another copy has changed the record meanwhile (a conflict), or the cluster has refused.</exception>
+    /// <exception cref="WetwareException">
+    /// Another copy has changed the record meanwhile (a conflict), or the cluster has refused.
+    /// </exception>
     public async Task<bool> ReconcileAsync(string queue, Func<string[], Task> check, Func<string[], Task> apply, CancellationToken stop)
     {
         // Clear the claim until this round succeeds, so that a failure restarts its timer. While this copy could not reach the

@@ -30,7 +30,7 @@ internal static class DeclaredOptions
     public static string[] Differences(Dictionary<string, string> one, Dictionary<string, string> other) =>
         [.. one.Keys.Union(other.Keys, StringComparer.Ordinal).Where(name => one.GetValueOrDefault(name) != other.GetValueOrDefault(name))];
 
-    /// <summary>Takes the named options from a declaration, and leaves the others as they are.</summary>
+    /// <summary>Returns <c>actual</c>, with the named options replaced by their values in <c>declared</c>.</summary>
     public static QueueOptions Merge(QueueOptions actual, QueueOptions declared, IEnumerable<string> names) =>
         s_all
             .Where(one => names.Contains(one.Name, StringComparer.Ordinal))

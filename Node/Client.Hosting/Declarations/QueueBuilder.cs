@@ -63,12 +63,14 @@ public sealed class QueueBuilder<T>
     }
 
     /// <summary>
-    /// Lets the cluster publish a value on a schedule, each occurrence exactly once. Builds that disagree are reconciled as for the options
-    /// of the queue. The recurring publish stays in the cluster until it is removed there. Needs cluster level 8 (the version of the
-    /// replicated behaviour).
+    /// Lets the cluster publish a value on a schedule, each occurrence exactly once. If running builds of the application declare it
+    /// differently, the later build's definition applies, as with the options of the queue. The recurring publish stays in the cluster
+    /// until it is removed there. Needs cluster level 8 (the version of the replicated behaviour).
     /// </summary>
     /// <param name="name">Its name in the cluster.</param>
-    /// <param name="cron">A cron expression; see <see cref="RecurringPublish.Cron"/>. On a host with a node, an invalid one fails the start.</param>
+    /// <param name="cron">
+    /// A cron expression; see <see cref="RecurringPublish.Cron"/>. On a host with a node, an invalid one fails the start.
+    /// </param>
     /// <param name="value">The value of each message.</param>
     /// <param name="configure">Changes the definition, such as <c>job =&gt; job with { TimeZone = "Europe/Berlin" }</c>.</param>
     /// <exception cref="WetwareException">The definition is invalid, or its name is declared already.</exception>

@@ -4,7 +4,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Gives a queue the options that this build declares, while that declaration is in force. Not safe for concurrent use.</summary>
+/// <summary>
+/// Gives a queue the options that this build declares, unless the declaration of a later build of the application has replaced them. Not
+/// safe for concurrent use.
+/// </summary>
 internal sealed class QueueDeclaration(string name, QueueOptions options, QueueClient queues, KeyClient keys, ILogger logger)
 {
     private readonly DeclarationKeeper _keeper = new(QueueOwners.KeyOf(name), $"queue '{name}'", DeclaredOptions.Of(options), keys, logger);
@@ -86,7 +89,9 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
     /// Checks that the dead-letter queue exists. It is created only if this instance has never seen it, so one that an operator has deleted
     /// stays deleted.
     /// </summary>
-    /// <exception cref="WetwareException">It has been deleted since, or the cluster has refused or not answered.</exception>
+    /// <exception cref="WetwareException">
+    /// The dead-letter queue has been deleted since this instance saw it, or the cluster has refused or not answered.
+    /// </exception>
     public async Task RequireDeadLettersAsync(MessageQueue first, CancellationToken stop)
     {
         // Skip this if the queue names another dead-letter queue: a later build or an operator has set it.

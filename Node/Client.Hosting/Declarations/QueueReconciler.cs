@@ -13,7 +13,10 @@ namespace Wetware.Client.Hosting;
 [SuppressMessage("Usage", "CA2213", Justification = "The source has no timer, and the loop can use its token after the disposal.")]
 internal sealed partial class QueueReconciler : IHostedService, IDisposable
 {
-    /// <summary>The time between two comparisons. They write nothing unless builds disagree.</summary>
+    /// <summary>
+    /// The time between two comparisons. A repeated comparison writes nothing, unless running builds of the application declare different
+    /// settings.
+    /// </summary>
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
 
     /// <summary>
@@ -81,7 +84,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
 
     public void Dispose() => _ = _stop.CancelAsync();
 
-    /// <summary>Waits for the queue as long as a command waits for a quorum.</summary>
+    /// <summary>Waits until the queue is open, for at most the session's <c>OutageMax</c>.</summary>
     /// <exception cref="WetwareException">It is not open by then, or the cluster has refused it.</exception>
     public async Task<PartitionedQueue> OpenAsync(CancellationToken cancellationToken)
     {

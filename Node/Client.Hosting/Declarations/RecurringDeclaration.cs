@@ -4,7 +4,10 @@ using Wetware.Core;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Gives a recurring publish this build's definition, while that declaration is in force. Not safe for concurrent use.</summary>
+/// <summary>
+/// Gives a recurring publish (a message that the cluster publishes on a schedule) this build's definition, unless the declaration of a
+/// later build of the application has replaced it. Not safe for concurrent use.
+/// </summary>
 internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareSession session, ILogger logger)
 {
     private readonly DeclarationKeeper _keeper = new(

@@ -29,7 +29,7 @@ public sealed class WetwareBuilder(IServiceCollection services)
         return this;
     }
 
-    /// <summary>Sets all options of the JSON of queues and machines.</summary>
+    /// <summary>Sets the options with which the messages of all declared queues and state machines are serialized as JSON.</summary>
     public WetwareBuilder UseJson(JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -82,7 +82,9 @@ public sealed class WetwareBuilder(IServiceCollection services)
     /// running it. The first instance of a new build takes the service over, and becomes ready when the service has run there for 30 s.
     /// </summary>
     /// <param name="name">The name of the lock; by default, the full name of the type.</param>
-    /// <param name="options">The time to live of the lock, and the number of instances; the defaults if null.</param>
+    /// <param name="options">
+    /// The time to live of the lock, and the number of instances that can hold it at once; the defaults if null.
+    /// </param>
     /// <exception cref="WetwareException">The name or an option is invalid.</exception>
     /// <exception cref="InvalidOperationException">The host already has a singleton with this name.</exception>
     public WetwareBuilder AddSingletonService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(

@@ -19,9 +19,10 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Backup;
 
 /// <summary>
-/// The offline states of all groups, from which one node continues a cluster after a restore or recovery. The states may be from different
-/// times, so three things are first made consistent: the directory of queues, the outboxes (queues of messages for another Raft group), and
-/// the cursors that record how far each outbox was delivered.
+/// The states of all Raft groups, loaded without a running node, from which one node continues a cluster after a restore or recovery. The
+/// states may be from different times, so three things are first made consistent: the directory of queues (the keys in group 1 that say
+/// which group has each queue), the outboxes (queues of messages for another Raft group), and the cursors that record how far each outbox
+/// was delivered.
 /// </summary>
 internal sealed class OfflineCluster : IDisposable
 {
@@ -43,7 +44,7 @@ internal sealed class OfflineCluster : IDisposable
 
     public OfflineGroup First => _groups[GroupInfo.First];
 
-    /// <summary>The groups that the directory lists, but whose state was not loaded.</summary>
+    /// <summary>The groups that are listed in the state of group 1, but whose state was not loaded.</summary>
     public IReadOnlyList<GroupId> Missing => [.. Places.Select(static place => place.Id).Except(_groups.Keys).Order()];
 
     private IEnumerable<GroupPlace> Places =>
@@ -121,8 +122,8 @@ internal sealed class OfflineCluster : IDisposable
         QueueFailures.ThrowUnlessOk(group.Execute(QueueCommand.Transact(operation)), "the directory");
 
     /// <summary>
-    /// Resolves the splits that were in progress. Completes the move of each queue that its new group has put in service, and undoes the
-    /// other moves.
+    /// Resolves the splits that were in progress. A split moves queues from one group to a new one. This completes the move of each queue
+    /// that its new group has put in service, and undoes the other moves.
     /// </summary>
     /// <returns>The complete moves, the earliest first.</returns>
     private List<QueueMove> MendSplits()
@@ -155,7 +156,8 @@ internal sealed class OfflineCluster : IDisposable
                 complete.Insert(0, move);
                 Take(move.From.Group, Transfer.Close([move.From.Value]));
                 Take(move.From.Group, new(TransferStep.Release, move.From.Value));
-                // Also retire the queue's number in the source group, which may be behind and would otherwise reuse it.
+                // Also retire the queue's number in the source group, whose state may be older than the queue and would otherwise give the
+                // number out again.
                 Take(move.From.Group, new(TransferStep.Discard, move.From.Value));
             }
         }

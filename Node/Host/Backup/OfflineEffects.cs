@@ -10,8 +10,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Backup;
 
 /// <summary>
-/// The effects that a restore and a recovery share: the cluster continues from an older state, on one node, without the other
-/// nodes' folders.
+/// Describes, for the operator, the effects that a restore and a recovery share. In both, the cluster continues from an older state, on one
+/// node, without the other nodes' folders.
 /// </summary>
 internal static class OfflineEffects
 {
@@ -42,7 +42,7 @@ internal static class OfflineEffects
     public static Effect Loss(string subject, string message, string remedy = "") =>
         new(EffectKind.DataLost, ConditionSeverity.Warning, subject, message) { Remedy = remedy };
 
-    /// <param name="first">The state of group 1, which stores the detached programs.</param>
+    /// <param name="first">The state of group 1, which stores the detached programs (those that the cluster keeps running).</param>
     /// <param name="folders">The data folders of a recovery, starting with the one that is kept; none for a restore.</param>
     public static IEnumerable<Effect> OfPrograms(OfflineGroup first, IReadOnlyList<SurvivingFolder> folders)
     {
@@ -63,7 +63,7 @@ internal static class OfflineEffects
             }
 
             // Give the general warning about lost private folders only if the program's node is not among the data folders that were read.
-            // For those, it is known which private folders exist.
+            // If it is among them, the private folders that really exist were reported above.
             var subject = $"program {program.Name}";
             if (program.Spec.FolderBytes > 0 && !folders.Any(folder => folder.Peer == program.Node))
             {
@@ -87,8 +87,8 @@ internal static class OfflineEffects
     }
 
     /// <summary>
-    /// Reports a program's non-empty private folders in another node's data folder. The recovery only reads that folder, and does not copy
-    /// them.
+    /// Reports a program's non-empty private folders (the directories for its own files) in another node's data folder. The recovery only
+    /// reads that data folder, and does not copy the private folders.
     /// </summary>
     private static IEnumerable<Effect> OfPrivateFolders(StoredProgram program, SurvivingFolder other, SurvivingFolder kept)
     {

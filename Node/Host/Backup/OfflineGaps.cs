@@ -11,7 +11,7 @@ namespace Wetware.Host.Backup;
 
 /// <summary>
 /// Skips ranges of ids and revisions (<see cref="NumberGaps"/>) in the states from which a restored or recovered cluster continues, so that
-/// numbers of the lost history are not given out again. The results are ordinary states of their data format.
+/// numbers of the lost history are not given out again. The changed states need no newer data format.
 /// </summary>
 internal static class OfflineGaps
 {

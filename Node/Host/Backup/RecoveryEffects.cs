@@ -65,7 +65,9 @@ internal static class RecoveryEffects
         }
     }
 
-    /// <summary>Reports the pinned blobs that the first folder lacks, and which of the other folders have them.</summary>
+    /// <summary>
+    /// Reports the pinned blobs that the first folder, which the recovered node keeps, lacks, and which of the other folders have them.
+    /// </summary>
     public static IEnumerable<Effect> OfBlobs(OfflineGroup first, IReadOnlyList<SurvivingFolder> folders)
     {
         var kept = folders[0].Path;

@@ -24,7 +24,10 @@ internal sealed record RestoreReport(
             ? $"its cluster was closed, so start the node with {AccessOption}, or reopen it with --open"
             : "start the node with the same options";
 
-    /// <summary>The date of the backup, and what it does not contain of detached programs, such as their folders.</summary>
+    /// <summary>
+    /// What the backup lacks: everything written after its date, and the private folders of detached programs (those that the cluster keeps
+    /// running). It also names the programs that wait for a particular node.
+    /// </summary>
     public IReadOnlyList<Effect> Gaps { get; init; } = [];
 
     /// <summary>The recorded certificate authority, and the keys that have replaced it.</summary>

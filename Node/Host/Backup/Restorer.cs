@@ -37,7 +37,9 @@ public static class Restorer
     public static ulong Restore(string backup, WetwareOptions options, Action<long, long>? progress = null) =>
         Run(backup, options, progress).Index;
 
-    /// <summary>Checks the whole backup, and says what <see cref="Restore"/> would lose. It writes only to the temporary folder.</summary>
+    /// <summary>
+    /// Checks the whole backup, and says what <see cref="Restore"/> would lose. It writes only to the system's temporary folder.
+    /// </summary>
     /// <param name="backup">The file or pipe; "-" for standard input.</param>
     /// <param name="options">The options of the node that would use the folder.</param>
     /// <exception cref="StorageException">The folder already has a log.</exception>

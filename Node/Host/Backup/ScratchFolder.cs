@@ -6,7 +6,9 @@ using Wetware.Raft.Log.Files;
 
 namespace Wetware.Host.Backup;
 
-/// <summary>A temporary folder for a state machine that is loaded without a log. What cannot be written there stays in memory.</summary>
+/// <summary>
+/// A temporary folder for the files of a queue state that is loaded without a log. Data that cannot be written there stays in memory.
+/// </summary>
 internal sealed class ScratchFolder : IDisposable
 {
     private readonly DirectoryInfo? _folder;

@@ -40,7 +40,9 @@ public sealed class Verifier
 
     /// <summary>Checks a backup, or a data folder that no node uses.</summary>
     /// <param name="path">The path of the folder or file.</param>
-    /// <param name="progress">Called with the part that is read, the number of bytes read so far, and their total.</param>
+    /// <param name="progress">
+    /// Called with the name of the part that is being read, such as "log", the number of bytes read so far, and their total.
+    /// </param>
     /// <param name="identityFile">The file of the node's key; null for the one in the data folder.</param>
     /// <exception cref="IOException">The path cannot be read at all.</exception>
     public static Verifier Verify(string path, Action<string, long, long>? progress = null, string? identityFile = null)
@@ -102,7 +104,7 @@ public sealed class Verifier
         }
     }
 
-    /// <returns>The owner of the log.</returns>
+    /// <returns>The identity of the log, which names its node and its cluster.</returns>
     private LogIdentity VerifyLog(string folder)
     {
         if (OldLog.IsIn(folder))

@@ -18,7 +18,8 @@ public static class ServiceCollectionExtensions
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">
-    /// Changes the default options. The result is checked at once. It is called again at the start if configuration that it has read has changed.
+    /// Changes the default options. The result is checked at once. The function is called again when the host starts, if configuration that
+    /// it has read has changed.
     /// </param>
     /// <exception cref="WetwareOptionsException">An option cannot work.</exception>
     /// <exception cref="InvalidOperationException">The host already runs a node, or has a client, whose session would conflict.</exception>
@@ -34,9 +35,12 @@ public static class ServiceCollectionExtensions
     /// <param name="services">The host's services.</param>
     /// <param name="section">
     /// The section with the options, by their names: <c>{ "Listen": ["/ip4/0.0.0.0/tcp/9000"], "DataFolder": "data" }</c>. Unknown names
-    /// are rejected. It is checked at once, and the node gets the values that it has when the host starts.
+    /// are rejected. The section is checked at once, but the node gets the values that the section has when the host starts.
     /// </param>
-    /// <param name="configure">Changes the options from the section. It is called again at the start if the configuration behind them has changed.</param>
+    /// <param name="configure">
+    /// Changes the options from the section. It is called again when the host starts, if the section, or other configuration that the
+    /// function has read, has changed.
+    /// </param>
     public static IServiceCollection AddWetware(
         this IServiceCollection services,
         IConfiguration section,

@@ -9,12 +9,14 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Migration;
 
-/// <summary>Appends commands to a log. It applies each one first, so the log contains none that would fail.</summary>
+/// <summary>
+/// Appends commands to a Raft log. It applies each one to its own <c>QueueMachine</c> first, so the log contains none that would fail.
+/// </summary>
 /// <param name="append">Appends an entry.</param>
 /// <param name="last">The last entry of the log.</param>
 /// <param name="term">The term of the new entries.</param>
-/// <param name="time">The time of all commands.</param>
-/// <param name="payloads">Where the queues' state machine stores payloads.</param>
+/// <param name="time">The time of all commands, in Unix milliseconds.</param>
+/// <param name="payloads">Where the <c>QueueMachine</c> stores payloads.</param>
 internal sealed class CommandLog(Action<Entry> append, LogIndex last, Term term, ulong time, PayloadOptions payloads) : IDisposable
 {
     /// <summary>The size at which a transaction is full and the next one begins, in bytes of keys and payloads.</summary>
@@ -25,7 +27,7 @@ internal sealed class CommandLog(Action<Entry> append, LogIndex last, Term term,
 
     public QueueReply Execute(QueueCommand command) => Execute(GroupCalls.Encode(command).Span);
 
-    /// <exception cref="LogFormatException">The machine has refused the command.</exception>
+    /// <exception cref="LogFormatException">The <c>QueueMachine</c> has refused the command.</exception>
     public QueueReply Execute(ReadOnlySpan<byte> command)
     {
         var output = new ArrayBufferWriter<byte>();

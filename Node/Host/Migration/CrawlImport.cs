@@ -123,7 +123,7 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
 
     /// <summary>
     /// Rebuilds the frontier (the crawl's queue of URLs). It must remember the fetched URLs as duplicates without containing them, so they
-    /// are enqueued and acked before the open URLs are added.
+    /// are enqueued and acked before the URLs that are still to be fetched are added.
     /// </summary>
     private void WriteFrontier()
     {
@@ -174,7 +174,8 @@ internal sealed class CrawlImport(CommandLog log, OldCrawl crawl)
         Frontier.Add(urls, Frontier.KeyOf(_request, task.Url), task, Frontier.LaneOf(task.Url), CrawlScope.ScoreDefault);
 
     /// <summary>
-    /// Enqueues an open URL. A message that cannot be read as a task is enqueued as it is; a worker then gives it a result that says so.
+    /// Returns the operation that enqueues a URL that is still to be fetched. A message that cannot be read as a task is enqueued as it is;
+    /// a worker then gives it a result that reports it as unreadable.
     /// </summary>
     private QueueOperation AddOpen(QueueId urls, byte[] bytes) =>
         ReadTask(bytes) is { } task ? Add(urls, task) : QueueOperation.Enqueue(urls, bytes) with { Group = Frontier.LaneOf("") };

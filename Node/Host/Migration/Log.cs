@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Migration;
 
-/// <summary>The log messages of migrations. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages of migrations. Event ids are unique across the runtime and its modules.</summary>
 internal static partial class Log
 {
     [LoggerMessage(2900, LogLevel.Information, "data folder {Folder} has format 2; migrating it")]

@@ -71,8 +71,8 @@ internal sealed class LogConverter
 
     private void WriteSnapshot(SnapshotMetadata start, List<MemberInfo> members, bool isAlone)
     {
-        // Format 2 had no history id. All members must choose the same one, so derive it from the only value they surely share, the
-        // namespace.
+        // Format 2 had no history id, which tells clusters with the same name apart. All members must choose the same one, so derive it
+        // from the only value they surely share, the namespace.
         var directory = isAlone ? MemberDirectory.Found(members[0]) : new MemberDirectory { Histories = [_old.Identity.Cluster | 1] };
         members.ForEach(directory.Set);
         using var empty = new QueueMachine();
@@ -98,7 +98,8 @@ internal sealed class LogConverter
     }
 
     /// <summary>
-    /// The name of a queue after the migration. A name that is reserved now is changed, because clients could not reach the queue.
+    /// The name of a queue after the migration. A name with the reserved prefix "ww/" is changed, because clients could not reach the
+    /// queue.
     /// </summary>
     private string NameOf(OldQueue queue)
     {

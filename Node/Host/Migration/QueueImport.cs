@@ -11,7 +11,7 @@ namespace Wetware.Host.Migration;
 
 /// <summary>
 /// Writes the commands that recreate a queue of format 2, with its number, offsets, states, dedupe keys and counters. They are the same
-/// steps by which a shard split moves a queue, with a temporary state machine that has only this queue as the source.
+/// steps by which a shard split moves a queue, and their source is a temporary <c>QueueMachine</c> that has only this queue.
 /// </summary>
 internal static class QueueImport
 {
@@ -40,7 +40,7 @@ internal static class QueueImport
         log.Execute(new Transfer(TransferStep.Open).Encode(RequestKind.Command));
     }
 
-    /// <summary>Encodes a queue as "WWQ2", the simplest snapshot in which queues have their numbers.</summary>
+    /// <summary>Encodes a queue as "WWQ2", the simplest snapshot format in which queues have their numbers.</summary>
     private static Snapshot SnapshotOf(OldQueue queue, string name, ulong clock)
     {
         using var stream = new MemoryStream();

@@ -69,7 +69,7 @@ internal static class TreeBlock
             : throw Malformed();
     }
 
-    /// <summary>Bytes of the content that a block stands for.</summary>
+    /// <summary>The number of bytes of the blob's content in a block and in all blocks below it.</summary>
     public static long SizeOf(Cid cid, ReadOnlySpan<byte> block) => cid.IsTree ? Decode(block).Sum(static link => link.Size) : block.Length;
 
     public static WetwareException Malformed() => new(FailureReason.Invalid, "the blob is not a well-formed tree of blocks");

@@ -2,7 +2,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Protocol.Changes;
 
-/// <summary>What a change would do if it were made now. Nothing is reserved, so the real effects can differ. Immutable.</summary>
+/// <summary>
+/// What an operator's change to the cluster would do if it were made now. The cluster can change in the meantime, so the real effects can
+/// differ. Immutable.
+/// </summary>
 public sealed class Assessment
 {
     /// <summary>

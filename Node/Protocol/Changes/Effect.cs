@@ -2,7 +2,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Protocol.Changes;
 
-/// <summary>One consequence of a change.</summary>
+/// <summary>One consequence of an operator's change to the cluster.</summary>
 /// <param name="Kind">What happens.</param>
 /// <param name="Severity">
 /// Critical if the change opens the cluster to everyone, ends a majority, or destroys the last copy of some data.

@@ -4,7 +4,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Protocol.Crawls;
 
-/// <summary>Divides archived responses into messages of a queue, and joins the messages of one reader again: <c>crawl.capnp</c>.</summary>
+/// <summary>
+/// Divides a crawl's archived responses into messages of a queue. An instance joins the messages again for one reader. The schema is in
+/// <c>crawl.capnp</c>.
+/// </summary>
 internal sealed class ArchiveCodec
 {
     /// <summary>

@@ -4,7 +4,7 @@ namespace Wetware.Protocol.Crawls;
 /// <param name="Seeds">The URLs to start from. Their hosts are in scope.</param>
 public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
 {
-    /// <summary>More hosts in scope, such as "example.org:8080"; "*" for all.</summary>
+    /// <summary>More hosts in scope, which means that links to them are followed, such as "example.org:8080"; "*" for all.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     /// <summary>The largest number of links between a seed and a page. Pages beyond it are not fetched.</summary>
@@ -13,7 +13,10 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>The largest number of distinct URLs to fetch; 0 for no limit. Later URLs are ignored.</summary>
     public ulong PagesMax { get; init; }
 
-    /// <summary>The number of pages that each node works on concurrently; at least 1. More requests can wait for their hosts.</summary>
+    /// <summary>
+    /// The number of pages that each node works on concurrently; at least 1. While a request waits for its server, another one may start in
+    /// its place, so more requests than this can be open.
+    /// </summary>
     public uint WorkersPerNode { get; init; } = 32;
 
     /// <summary>Whether to ignore robots.txt. Use it for your own sites only.</summary>
@@ -95,15 +98,15 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>A JSON Schema that items must satisfy; empty for none.</summary>
     public string ItemSchema { get; init; } = "";
 
-    /// <summary>The limits for the programs of the account, as in policies.</summary>
+    /// <summary>The limits on programs that apply to the account that started the crawl, written as in an access policy.</summary>
     internal IReadOnlyList<string> ProgramLimits { get; init; } = [];
 
     /// <summary>What is extracted from each page. Needs cluster level 2 (the version of the replicated behaviour).</summary>
     public ExtractSettings Extract { get; init; } = ExtractSettings.None;
 
     /// <summary>
-    /// Whether links and assets outside the scope get a request too, without being read. Each page then lists its
-    /// <see cref="PageItem.Targets"/>. Needs cluster level 2.
+    /// Whether the crawl is a link check: links and assets outside the scope are requested too, but their content is not read. Each page
+    /// then lists its <see cref="PageItem.Targets"/>. Needs cluster level 2.
     /// </summary>
     public bool CheckLinks { get; init; }
 

@@ -18,6 +18,6 @@ public enum CrawlState
     /// <summary>The crawl has ended without fetching any page successfully.</summary>
     Failed = 4,
 
-    /// <summary>The crawl still receives its start URLs.</summary>
+    /// <summary>The client is still sending the crawl's start URLs.</summary>
     Loading = 5,
 }

@@ -10,7 +10,8 @@ public sealed record ExtractSettings
     public IReadOnlyList<ExtractField> Fields { get; init; } = [];
 
     /// <summary>
-    /// A CSS selector or a JSONPath for the parts that each give an item, and contain its fields; empty for one item per page.
+    /// A CSS selector or a JSONPath that selects parts of the page, such as the rows of a table. Each part gives one item, whose fields are
+    /// selected within that part. Empty for one item per page.
     /// </summary>
     public string Each { get; init; } = "";
 
@@ -31,7 +32,9 @@ public sealed record ExtractSettings
     /// <summary>The name of a page handler that the nodes have in their options. It takes the place of the other settings.</summary>
     public string Handler { get; init; } = "";
 
-    /// <summary>Whether the crawl's program gets the body of a text in UTF-8, instead of its original encoding.</summary>
+    /// <summary>
+    /// Whether the crawl's program gets the body of a text response converted to UTF-8, instead of in its original encoding.
+    /// </summary>
     public bool Utf8Body { get; init; }
 
     /// <summary>The names of the fields and of the parts, in the order in which an item has them.</summary>

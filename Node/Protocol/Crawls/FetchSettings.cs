@@ -76,7 +76,7 @@ public sealed record FetchSettings
     /// </summary>
     public IReadOnlyList<SiteHeader> Headers { get; init; } = [];
 
-    /// <summary>The cookies with which the crawl begins. The cluster keeps them until it ends. Needs cluster level 2.</summary>
+    /// <summary>The cookies with which the crawl begins. The cluster keeps them until the crawl ends. Needs cluster level 2.</summary>
     public IReadOnlyList<SiteCookie> GivenCookies { get; init; } = [];
 
     /// <summary>Hosts whose certificates are not checked. Use it for your own sites only. Needs cluster level 2.</summary>

@@ -111,7 +111,7 @@ public sealed record PageItem
     /// <summary>The links that were not followed, by reason.</summary>
     public SkippedLinks Skipped { get; init; }
 
-    /// <summary>The start URL with which a later crawl asks whether this page has changed.</summary>
+    /// <summary>Returns a start URL for a later crawl, which then asks the server whether this page has changed.</summary>
     public CrawlSeed ToSeed()
     {
         // Request conditionally only if the page was read whole and has no robots directives, which a 304 would not repeat.

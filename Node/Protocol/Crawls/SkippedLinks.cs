@@ -9,6 +9,6 @@ namespace Wetware.Protocol.Crawls;
 /// <param name="Sitemaps">Sitemaps beyond the limits of their number and nesting.</param>
 public readonly record struct SkippedLinks(uint OutOfScope, uint Filtered, uint TooDeep, uint NoFollow, uint Invalid, uint Sitemaps)
 {
-    /// <summary>Links that would end the login of the crawl.</summary>
+    /// <summary>Sign-out links, which would end the crawl's login at the site.</summary>
     public uint SignOut { get; init; }
 }

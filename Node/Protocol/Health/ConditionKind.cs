@@ -18,7 +18,10 @@ public enum ConditionKind
     /// <summary>The replica knows no leader.</summary>
     NoLeader = 4,
 
-    /// <summary>The node has asked its peers in vain for a leader that admits it.</summary>
+    /// <summary>
+    /// The node is not a working member: it has found no leader that admits it, waits for the cluster to be founded, or was removed or
+    /// revoked.
+    /// </summary>
     NotJoined = 5,
 
     /// <summary>The replica has not yet received all committed entries.</summary>
@@ -39,7 +42,7 @@ public enum ConditionKind
     /// <summary>The disks of too many voters are full or hang.</summary>
     QuorumCannotStore = 11,
 
-    /// <summary>The node has a memory alarm.</summary>
+    /// <summary>The node's replicated state takes too much memory, so the node refuses writes that add data.</summary>
     MemoryFull = 12,
 
     /// <summary>The replica could not store its last snapshot, so its log grows.</summary>
@@ -63,7 +66,7 @@ public enum ConditionKind
     /// <summary>Too many voters have returned without their data.</summary>
     MajorityLost = 19,
 
-    /// <summary>No member can connect to a node.</summary>
+    /// <summary>No other member can connect to a node, or a member does not answer.</summary>
     Unreachable = 20,
 
     /// <summary>Another voter answers, but accepts no Raft messages.</summary>
@@ -118,7 +121,8 @@ public enum ConditionKind
     VoterDown = 37,
 
     /// <summary>
-    /// The cluster has had no command for hours, or its clocks are wrong. That gap does not count towards the expiry of data yet.
+    /// The cluster has had no command for hours, or its clocks are wrong. Until a grace period ends, that gap does not count towards the
+    /// retention and expiry of data.
     /// </summary>
     ClockGap = 38,
 
@@ -137,7 +141,7 @@ public enum ConditionKind
     /// <summary>A recurring publish cannot publish an occurrence that is due.</summary>
     RecurringBlocked = 45,
 
-    /// <summary>A detached program keeps ending soon after its start.</summary>
+    /// <summary>A detached program (one that the cluster keeps running) keeps ending soon after its start.</summary>
     ProgramCrashLoop = 50,
 
     /// <summary>A detached program cannot start, or has no node.</summary>

@@ -9,7 +9,7 @@ namespace Wetware.Protocol.Machines;
 /// command (in little-endian order), <see cref="IsValidated"/>, <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>, and whether the
 /// fields end with an <see cref="Alias"/>.
 /// </summary>
-/// <param name="Version">The version in which the client has written the command.</param>
+/// <param name="Version">The version of the machine for which the client has written the command.</param>
 /// <param name="Needed">
 /// The version of the machine that the command needs. It is <see cref="Unreadable"/> if the command could not be read; the reason then
 /// replaces the command's bytes.
@@ -59,7 +59,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
 
     public bool HasFields => Version != 1 || Needed != 1 || Key != UInt128.Zero;
 
-    /// <summary>Takes the first command off the body of a request. Returns false if no well-formed one is left.</summary>
+    /// <summary>Reads the first command of a request's body, and advances past it. Returns false if no well-formed one is left.</summary>
     public static bool TryRead(
         MachineRequestKind kind,
         scoped ref ReadOnlySpan<byte> items,

@@ -36,7 +36,7 @@ public interface IReplicatedMachine
     void Load(Stream input, int version);
 
     /// <summary>Takes a copy of the state, so that it is saved in the background while the replica applies commands.</summary>
-    /// <param name="version">The version of the group.</param>
+    /// <param name="version">The version of the machine that its Raft group has switched to.</param>
     /// <returns>
     /// A function that writes the copy like <see cref="Save"/>, and is called on another thread; null to use <see cref="Save"/>.
     /// </returns>
@@ -53,8 +53,8 @@ public interface IReplicatedMachine
     void OnVersion(MachineContext context, int former) { }
 
     /// <summary>
-    /// Returns a hash of the state, with which replicas are compared and snapshots verified; null for none. At one version of the group, it
-    /// must be the same in every process and build.
+    /// Returns a hash of the state, with which replicas are compared and snapshots verified; null for none. For the same state and the same
+    /// active version of the machine, it must be equal in every process and build.
     /// </summary>
     ulong? Digest() => null;
 }

@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Machines;
 
-/// <summary>What an operator can do to a machine. The numbers are those of <c>MachineService.change</c>.</summary>
+/// <summary>What an operator can do to an application's state machine. The numbers are those of <c>MachineService.change</c>.</summary>
 internal enum MachineChange : byte
 {
     Upgrade = 0,

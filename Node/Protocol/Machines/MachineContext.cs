@@ -33,7 +33,9 @@ public abstract class MachineContext
     /// </summary>
     public abstract int Version { get; }
 
-    /// <summary>The version in which the client has written the command; by default 1. It is never above <see cref="Version"/>.</summary>
+    /// <summary>
+    /// The version of the machine for which the client has written the command; by default 1. It is never above <see cref="Version"/>.
+    /// </summary>
     public virtual int CommandVersion => 1;
 
     /// <summary>Whether an <see cref="ICommandValidator"/> has accepted the command, so that no build may skip it.</summary>

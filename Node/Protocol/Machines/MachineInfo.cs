@@ -9,6 +9,8 @@ namespace Wetware.Protocol.Machines;
 /// <param name="Replicas">The members of the group.</param>
 public sealed record MachineInfo(string Name, GroupId Group, int Version, IReadOnlyList<MachineReplicaInfo> Replicas)
 {
-    /// <summary>Its name before the last rename, which works until it is removed; null if there is none.</summary>
+    /// <summary>
+    /// Its name before the last rename; null if there is none. Clients can use that name too, until an operator removes the name.
+    /// </summary>
     public string? FormerName { get; init; }
 }

@@ -19,7 +19,10 @@ public static class MachineLimits
     /// <summary>The maximum bytes of the answer to a query. With a larger one, the query fails.</summary>
     public const int AnswerBytesMax = 4 << 20;
 
-    /// <summary>The maximum total bytes of published messages that wait for their queues. At this limit, commands are refused.</summary>
+    /// <summary>
+    /// The maximum total bytes of the messages that a machine has published, and that have not yet been passed on to their queues. At this
+    /// limit, commands are refused.
+    /// </summary>
     public const long UnpublishedBytesMax = 64L << 20;
 
     /// <summary>The maximum number of characters in an idempotency key.</summary>

@@ -29,8 +29,8 @@ public sealed record MachineRegistration(string Name, Func<IReplicatedMachine> C
     public TimeSpan IdempotencyKeyLifetime { get; init; } = IdempotencyRules.DefaultLifetime;
 
     /// <summary>
-    /// The size up to which each snapshot is loaded into a second instance before it replaces the log. A larger one is stored unverified,
-    /// with a warning. 0 turns the verification and the warning off.
+    /// The size in bytes up to which each snapshot is verified, by loading it into a second instance of the machine, before the snapshot
+    /// replaces the log. A larger snapshot is stored unverified, with a warning. 0 turns the verification and the warning off.
     /// </summary>
     public long VerifiedSnapshotBytesMax { get; init; } = 1L << 30;
 

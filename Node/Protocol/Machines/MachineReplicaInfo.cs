@@ -19,7 +19,7 @@ public sealed record MachineReplicaInfo(NodeId Node)
     /// <summary>The number of commands that its state includes.</summary>
     public ulong Commands { get; init; }
 
-    /// <summary>The size of its last snapshot.</summary>
+    /// <summary>The size of its last snapshot, in bytes.</summary>
     public long Bytes { get; init; }
 
     /// <summary>Why it has stopped, is behind, differs from the others, or does not answer; empty if the replica is healthy.</summary>

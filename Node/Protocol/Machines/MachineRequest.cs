@@ -6,8 +6,8 @@ namespace Wetware.Protocol.Machines;
 
 /// <summary>
 /// The header of a log entry or a query for a state machine of the application. It is encoded as "WWM", the kind, and the fields in
-/// little-endian order, followed by a body. No Cap'n Proto message starts like that, so the state machine of the queues can share the Raft
-/// group's log.
+/// little-endian order, followed by a body. No Cap'n Proto message starts like that, so these entries can share the Raft group's log with
+/// the commands for the queues.
 /// </summary>
 /// <param name="Kind">The kind, which gives the other fields their meaning.</param>
 /// <param name="Session">A command session, the state by which the machine recognizes retries; 0 for none.</param>
@@ -26,8 +26,8 @@ public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Sess
     internal bool HasCommands => Kind is MachineRequestKind.Execute or MachineRequestKind.ExecuteTagged or MachineRequestKind.Admitted;
 
     /// <summary>
-    /// The value for the account field of a tick or a checkpoint, which carries the cluster level (the version of the replicated behaviour)
-    /// from level 8 on, and 0 below.
+    /// The value for the Account field of a Tick or Checkpoint request: the cluster level (the version of the replicated behaviour) from
+    /// level 8 on, and 0 below.
     /// </summary>
     internal static uint MarkOf(int level) => level >= FeatureLevel.RejectedEffects ? (uint)level : 0;
 

@@ -67,7 +67,10 @@ public enum MachineRequestKind
     /// </summary>
     Report = 11,
 
-    /// <summary>Restarts the checksums, and then acts like a <see cref="Checkpoint"/>.</summary>
+    /// <summary>
+    /// Records that an operator accepts the differences between the replicas. It resets their checksums, and then acts like a
+    /// <see cref="Checkpoint"/>.
+    /// </summary>
     Accept = 12,
 
     /// <summary>Gives the machine the names in the body: the current one, and optionally a space and the former one.</summary>
@@ -80,8 +83,8 @@ public enum MachineRequestKind
     Validate = 15,
 
     /// <summary>
-    /// Records that the system clocks show the time in the Number field, in Unix milliseconds. Replicas derive it from a command of the
-    /// queues' state machine.
+    /// Records that the system clocks show the time in the Number field, in Unix milliseconds. Replicas derive it from the SetDate command
+    /// for the queue state.
     /// </summary>
     SetDate = 16,
 }

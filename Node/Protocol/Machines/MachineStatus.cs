@@ -21,7 +21,9 @@ public enum MachineStatus
     /// <summary>The machine has no version yet. The request had no effect.</summary>
     NotStarted = 4,
 
-    /// <summary>Too many published messages wait for their queues. The request had no effect.</summary>
+    /// <summary>
+    /// Too many messages that the machine has published have not yet been passed on to their queues. The request had no effect.
+    /// </summary>
     OutboxFull = 5,
 
     /// <summary>The machine has rejected the command, or failed to answer the query. The reason follows in UTF-8.</summary>

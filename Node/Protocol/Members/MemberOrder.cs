@@ -17,6 +17,6 @@ internal sealed record MemberOrder(GroupId Group, MemberOrderKind Kind, NodeId N
     /// <summary>The addresses of a node to add.</summary>
     public ImmutableArray<Multiaddr> Addresses { get; init; } = [];
 
-    /// <summary>Whether a member is removed although it may have the last copy of something.</summary>
+    /// <summary>Whether a member is removed although it may have the last copy of some data.</summary>
     public bool IsForced { get; init; }
 }

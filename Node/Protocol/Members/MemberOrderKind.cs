@@ -18,6 +18,6 @@ internal enum MemberOrderKind : ushort
     /// <summary>A voter becomes the leader.</summary>
     Transfer,
 
-    /// <summary>A member gives up its vote if it can, and gets no further one until it is added.</summary>
+    /// <summary>A member gives up its vote if it can, and gets no further one until an operator adds it again.</summary>
     Drain,
 }

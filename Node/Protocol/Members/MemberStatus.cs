@@ -23,7 +23,7 @@ public sealed record MemberStatus
     /// <summary>The time since its last message.</summary>
     public TimeSpan Silent { get; init; }
 
-    /// <summary>The highest index that it is known to have; zero without a leader.</summary>
+    /// <summary>The highest log index that it is known to have stored; zero without a leader.</summary>
     public LogIndex Match { get; init; }
 
     /// <summary>The number of entries by which its log is behind the leader's.</summary>

@@ -10,7 +10,7 @@ namespace Wetware.Protocol.Members;
 /// <param name="Members">All voters and learners.</param>
 public sealed record UpgradeStatus(int Level, IReadOnlyList<MemberRelease> Members)
 {
-    /// <summary>The highest level that a member supports, to which finalizing takes the cluster.</summary>
+    /// <summary>The highest level that any member supports. Finalizing the upgrade raises the cluster to it.</summary>
     public int Target => Members.Select(static member => member.Release?.LevelMax ?? 0).Append(Level).Max();
 
     /// <summary>The members that keep the cluster from <see cref="Target"/>: they do not support it, or do not answer.</summary>

@@ -27,7 +27,7 @@ public enum CommandKind
     /// <summary>Removes messages of a queue, whatever their state.</summary>
     Purge = 6,
 
-    /// <summary>Removes a queue with its messages and keys.</summary>
+    /// <summary>Removes a queue with its messages and dedupe keys.</summary>
     DeleteQueue = 7,
 
     /// <summary>A step of moving queues to a new shard (a split). Only the cluster itself can send it.</summary>
@@ -47,7 +47,7 @@ public enum CommandKind
     /// <summary>Moves dead letters back to their source queue. Needs cluster level 2.</summary>
     Redrive = 13,
 
-    /// <summary>Tells the state machine what the members' clocks show. Only a leader sends it, from cluster level 5 on.</summary>
+    /// <summary>Records in the queue state what the members' clocks show. Only a leader sends it, from cluster level 5 on.</summary>
     SetDate = 14,
 
     /// <summary>Wraps another command, and gives it an idempotency key. Needs cluster level 5.</summary>

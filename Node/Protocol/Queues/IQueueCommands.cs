@@ -8,7 +8,7 @@ namespace Wetware.Protocol.Queues;
 public interface IQueueCommands
 {
     /// <summary>
-    /// Replicates a command and returns the state machine's reply. Adds the time and, if a retry must not take effect twice, the command
+    /// Replicates a command and returns its reply. Adds the time and, if a retry must not take effect twice, the command
     /// session by which the cluster recognizes retries.
     /// </summary>
     /// <exception cref="WetwareException">

@@ -6,8 +6,8 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
     public const int HashBytes = 16;
 
     /// <summary>
-    /// The longest lifetime of an idempotency record (the stored reply), which equals the longest lease. A command with a longer lifetime
-    /// is malformed.
+    /// The longest lifetime of an idempotency record (the stored reply), which equals the maximum duration of a lease. A command with a
+    /// longer lifetime is malformed.
     /// </summary>
     public static TimeSpan LifetimeMax => TimeSpan.FromDays(1);
 

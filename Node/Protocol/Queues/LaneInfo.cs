@@ -6,8 +6,8 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Open">The number of its messages in any state.</param>
 /// <param name="Leased">The number of its leased messages.</param>
 /// <param name="DelayMilliseconds">The time between two leases.</param>
-/// <param name="RestsUntil">The earliest time of the next lease, on the replicated clock.</param>
-/// <param name="Counts">Its counters.</param>
+/// <param name="RestsUntil">The earliest time of the next lease, in Unix milliseconds of the replicated clock.</param>
+/// <param name="Counts">Its counters, whose meaning the consumers define, such as the numbers of fetched and failed pages.</param>
 internal sealed record LaneInfo(
     byte[] Label,
     ulong Accepted,

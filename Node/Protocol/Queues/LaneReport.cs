@@ -5,6 +5,6 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Accepted">The number of dedupe keys that they have accepted.</param>
 /// <param name="Counts">The sums of their counters.</param>
 /// <param name="Largest">The largest lanes, ordered by their number of messages, and then by their number of keys.</param>
-/// <param name="IsKnown">Whether the queue has accepted the key of the query.</param>
-/// <param name="HasIdle">Whether some lane has no lease, and may be leased from now.</param>
+/// <param name="IsKnown">Whether the queue has accepted the dedupe key that the query names.</param>
+/// <param name="HasIdle">Whether some lane has no lease, and has a message that can be leased now.</param>
 internal sealed record LaneReport(uint Count, ulong Accepted, ulong[] Counts, LaneInfo[] Largest, bool IsKnown, bool HasIdle);

@@ -17,7 +17,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private readonly Task _keeping;
 
     /// <summary>Starts to keep a new lease.</summary>
-    /// <param name="session">Extends it.</param>
+    /// <param name="session">Executes the commands that extend the lease.</param>
     /// <param name="queue">The queue of the leased message.</param>
     /// <param name="token">The lease.</param>
     /// <param name="visibilityMilliseconds">The duration of the lease from each extension on, in milliseconds; at least 3.</param>

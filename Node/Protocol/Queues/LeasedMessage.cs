@@ -2,7 +2,9 @@ namespace Wetware.Protocol.Queues;
 
 /// <summary>A leased message.</summary>
 /// <param name="Token">The token for acking, nacking and extending the lease.</param>
-/// <param name="Attempts">The number of attempts, including this one. Leases that gave their attempt back do not count.</param>
+/// <param name="Attempts">
+/// The number of attempts, including this one. A lease does not count if its consumer released it without using up an attempt.
+/// </param>
 /// <param name="Deadline">The end of the lease, in Unix milliseconds of the replicated clock.</param>
 /// <param name="Payload">The payload.</param>
 /// <param name="Headers">The encoded headers; empty for none.</param>

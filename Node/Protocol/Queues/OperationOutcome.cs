@@ -9,12 +9,14 @@ public enum OperationOutcome
     /// <summary>The operation was performed. An enqueued message has an offset, and a changed key a revision.</summary>
     Done = 0,
 
-    /// <summary>The queue had accepted the key before, so the message was not added.</summary>
+    /// <summary>The queue had accepted the dedupe key before, so the message was not added.</summary>
     Duplicate = 1,
 
     /// <summary>The queue has reached its limit of accepted messages, so the message was not added.</summary>
     LimitReached = 2,
 
-    /// <summary>The key did not exist, so there was nothing to remove.</summary>
+    /// <summary>
+    /// The key to delete did not exist. In a redrive of dead letters, the message is gone, is leased or has another source.
+    /// </summary>
     Absent = 3,
 }

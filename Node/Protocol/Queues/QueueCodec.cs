@@ -68,7 +68,7 @@ public static class QueueCodec
         message.WriteTo(output);
     }
 
-    /// <summary>Encodes a transaction in one group without an allocation.</summary>
+    /// <summary>Encodes a transaction that stays within one placement group (shard), without an allocation.</summary>
     /// <param name="operations">Its operations.</param>
     /// <param name="session">The command session; 0 for none.</param>
     /// <param name="sequence">The number of the command in its session.</param>
@@ -224,7 +224,7 @@ public static class QueueCodec
         message.WriteTo(output);
     }
 
-    /// <summary>Decodes the machine's reply to a command.</summary>
+    /// <summary>Decodes the reply to a command.</summary>
     /// <exception cref="DecodeException">The bytes are malformed.</exception>
     public static QueueReply DecodeReply(ReadOnlyMemory<byte> bytes)
     {
@@ -249,7 +249,7 @@ public static class QueueCodec
         };
     }
 
-    /// <summary>Decodes the machine's answer to a query.</summary>
+    /// <summary>Decodes the answer to a query.</summary>
     /// <exception cref="DecodeException">The bytes are malformed.</exception>
     public static QueueAnswer DecodeAnswer(ReadOnlyMemory<byte> bytes)
     {

@@ -31,7 +31,7 @@ public sealed record QueueCommand
     /// <summary>The duration of the lease for Lease.</summary>
     public uint VisibilityMilliseconds { get; private init; }
 
-    /// <summary>The largest number of payload bytes for Lease; 0 for the state machine's own limit.</summary>
+    /// <summary>The largest number of payload bytes for Lease; 0 for <c>QueueLimits.LeaseBytesMax</c>.</summary>
     public int BytesMax { get; private init; }
 
     /// <summary>Whether a lease takes messages only from lanes (a crawl's per-host parts of the queue) that have no lease yet.</summary>
@@ -40,7 +40,7 @@ public sealed record QueueCommand
     /// <summary>Which other leases the consumer holds, for Lease.</summary>
     internal LeaseSharing Sharing { get; init; }
 
-    /// <summary>The idempotency key of a transaction or a lease; null for none.</summary>
+    /// <summary>The idempotency key of a transaction, a lease, or a command that manages a queue; null for none.</summary>
     internal Idempotency? Idempotency { get; init; }
 
     /// <summary>For UpdateQueue, the options that the queue must currently have.</summary>
@@ -131,12 +131,15 @@ public sealed record QueueCommand
     /// deduplication keys stay known. The reply contains the number of removed messages.
     /// </summary>
     /// <param name="queue">The queue.</param>
-    /// <param name="below">The first offset that is kept. The count of accepted messages is the offset after the newest one.</param>
+    /// <param name="below">
+    /// The first offset that is kept. To remove all current messages, pass the queue's count of accepted messages, which is the offset
+    /// after the newest one.
+    /// </param>
     public static QueueCommand Purge(QueueId queue, ulong below) => new(CommandKind.Purge) { Queue = queue, Below = below };
 
     /// <summary>
-    /// Removes a queue with its keys and at most <see cref="QueueLimits.PurgeCountMax"/> messages. If it has more, nothing happens and the
-    /// status is <see cref="QueueStatus.QueueNotEmpty"/>.
+    /// Removes a queue with its dedupe keys and at most <see cref="QueueLimits.PurgeCountMax"/> messages. If it has more messages, nothing
+    /// happens and the status is <see cref="QueueStatus.QueueNotEmpty"/>.
     /// </summary>
     public static QueueCommand DeleteQueue(QueueId queue) => new(CommandKind.DeleteQueue) { Queue = queue };
 

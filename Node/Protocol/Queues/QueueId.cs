@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
-/// <summary>A queue's number, which the replicated state machine assigns when the queue is created. Zero means no queue.</summary>
+/// <summary>A queue's number, which the cluster assigns when the queue is created. Zero means no queue.</summary>
 /// <param name="Value">The bare number.</param>
 public readonly record struct QueueId(uint Value)
 {

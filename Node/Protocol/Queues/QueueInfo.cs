@@ -37,8 +37,8 @@ public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, Qu
     internal uint DedupeKeys { get; init; }
 
     /// <summary>
-    /// Whether a transaction has used the queue together with clients' keys. That matters for a split of its group, because keys do not
-    /// move with queues.
+    /// Whether a transaction has used the queue together with clients' keys of the key-value store. That matters for a split of its group,
+    /// because keys do not move with queues.
     /// </summary>
     internal bool IsUsedWithKeys { get; init; }
 

@@ -7,8 +7,8 @@ namespace Wetware.Protocol.Queues;
 public static class QueueLimits
 {
     /// <summary>
-    /// The maximum size of a command, which is enough for the largest message and other operations. Larger commands are rejected as
-    /// malformed.
+    /// The maximum size of a command in bytes, which is enough for the largest message together with further operations. Larger commands
+    /// are rejected as malformed.
     /// </summary>
     public const int CommandBytesMax = 9 << 20;
 
@@ -36,8 +36,8 @@ public static class QueueLimits
     public const int QueueNameBytesMax = 255;
 
     /// <summary>
-    /// The maximum size of a message's payload and its headers. Larger messages are rejected. Store large data elsewhere and enqueue a
-    /// reference.
+    /// The maximum size in bytes of a message's payload and its headers together. Larger messages are rejected. Store large data elsewhere
+    /// and enqueue a reference.
     /// </summary>
     public const int PayloadBytesMax = 8 << 20;
 
@@ -54,13 +54,14 @@ public static class QueueLimits
     public const int InlineBytesMax = 256 << 10;
 
     /// <summary>
-    /// The maximum size of a key's value, so that nodes can remember many changes for watchers. Larger values are rejected.
+    /// The maximum size in bytes of a value in the key-value store, so that nodes can remember many changes for watchers. Larger values are
+    /// rejected.
     /// </summary>
     public const int ValueBytesMax = 256 << 10;
 
     /// <summary>
-    /// The largest value, in bytes, that is stored beside its key, so that a leaf of the key tree holds a dozen. A larger one is stored
-    /// like a payload.
+    /// The largest value, in bytes, that is stored beside its key, so that a leaf of the tree that stores the keys holds a dozen such
+    /// values. A larger one is stored like a payload.
     /// </summary>
     internal const int SmallValueBytesMax = 512;
 
@@ -155,7 +156,8 @@ public static class QueueLimits
     public const ulong TimeToLiveMillisecondsMax = 36_500UL * 24 * 60 * 60 * 1000;
 
     /// <summary>
-    /// The maximum number of messages that one command leases, so that it takes little time. A command that asks for more gets this many.
+    /// The maximum number of messages that one command leases, so that it takes little time. A command that asks for more is rejected as
+    /// malformed.
     /// </summary>
     public const int LeaseCountMax = 1024;
 
@@ -239,14 +241,14 @@ public static class QueueLimits
     public const ulong OffsetSpanMax = 1UL << 32;
 
     /// <summary>
-    /// The maximum number of predecessors in a lock's queue of waiters that fit into one answer. A waiter of a semaphore with more permits
-    /// lists the whole queue.
+    /// The maximum number of earlier waiters for a lock that one answer lists to a waiter. If a semaphore has more permits than this, its
+    /// waiter lists all waiters instead.
     /// </summary>
     internal const int TicketsAheadMax = 1024;
 
     /// <summary>
-    /// The maximum number of lanes of a queue, which take about 500 bytes of memory each. Messages with keys for further lanes are not
-    /// accepted.
+    /// The maximum number of lanes of a queue, which take about 500 bytes of memory each. Messages with dedupe keys for further lanes are
+    /// not accepted.
     /// </summary>
     internal const int LanesMax = 250_000;
 

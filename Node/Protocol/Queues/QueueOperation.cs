@@ -25,7 +25,7 @@ public readonly record struct QueueOperation
     /// </summary>
     public bool IsScheduled { get; init; }
 
-    /// <summary>Whether a nack gives the attempt back, so that the lease does not count towards the limit.</summary>
+    /// <summary>Whether a nack gives the attempt back, so that the lease does not count towards the queue's limit on attempts.</summary>
     public bool GivesBack { get; private init; }
 
     /// <summary>
@@ -72,7 +72,7 @@ public readonly record struct QueueOperation
 
     /// <summary>
     /// Whether the transaction also has leases of another queue. A split of their shard then moves neither queue, unless the operator names
-    /// it.
+    /// that queue for the split.
     /// </summary>
     internal bool IsTied { get; init; }
 
@@ -172,7 +172,7 @@ public readonly record struct QueueOperation
             Token = new LeaseToken(offset, 0),
         };
 
-    /// <summary>Requires that a key has not changed. Conditions apply to the state before the transaction.</summary>
+    /// <summary>Requires that a key of the key-value store has not changed. Conditions apply to the state before the transaction.</summary>
     /// <param name="key">The key.</param>
     /// <param name="revision">The revision of its last change; 0 if it must not exist.</param>
     public static QueueOperation Expect(ReadOnlyMemory<byte> key, ulong revision) =>

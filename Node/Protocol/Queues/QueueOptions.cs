@@ -4,8 +4,10 @@ namespace Wetware.Protocol.Queues;
 /// The options of a queue. From cluster level 2 (the version of the replicated behaviour) on, an update can change all but
 /// <see cref="Dedupe"/>.
 /// </summary>
-/// <param name="Dedupe">Whether every message has a key, and the queue accepts each key once.</param>
-/// <param name="AcceptedMax">The total number of messages that the queue accepts; 0 for no limit. Later messages are rejected.</param>
+/// <param name="Dedupe">Whether every message has a dedupe key, and the queue accepts each key once.</param>
+/// <param name="AcceptedMax">
+/// The total number of messages that the queue accepts in its lifetime; 0 for no limit. Later messages are rejected.
+/// </param>
 /// <param name="AttemptsMax">The number of leases without an ack after which a message is dead; 0 for no limit.</param>
 /// <param name="MessagesMax">
 /// The maximum number of messages in the queue at the same time; 0 for the cluster's own limit. At the limit, enqueueing fails, unless
@@ -38,7 +40,8 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
     public ulong DedupeMilliseconds { get; init; }
 
     /// <summary>
-    /// The queue to which dead messages move; empty if they stay. They also stay while that queue does not exist, is full or requires keys.
+    /// The queue to which dead messages move; empty if they stay. They also stay while that queue does not exist, is full or requires
+    /// dedupe keys.
     /// </summary>
     public string DeadLetters
     {
@@ -49,7 +52,7 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
     /// <summary>The options of its lanes (parts with their own rate limits, such as the hosts of a crawl); null if it has none.</summary>
     internal LaneOptions? Lanes { get; init; }
 
-    /// <summary>Whether keys and waiting messages are in blocks on disk: <c>isPacked</c> in <c>queue.capnp</c>.</summary>
+    /// <summary>Whether dedupe keys and waiting messages are in blocks on disk: <c>isPacked</c> in <c>queue.capnp</c>.</summary>
     internal bool IsPacked { get; init; }
 
     /// <summary>Whether the blocks with messages are compressed. The queues of crawls that an earlier release started are not.</summary>

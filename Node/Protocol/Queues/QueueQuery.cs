@@ -18,13 +18,13 @@ public sealed record QueueQuery
     /// <summary>The queue for Stats and Scan.</summary>
     public QueueId Queue { get; private init; }
 
-    /// <summary>The first offset for Scan.</summary>
+    /// <summary>The first offset for Scan, or the first revision for Changes.</summary>
     public ulong From { get; private init; }
 
     /// <summary>The largest number of messages for Scan.</summary>
     public int Count { get; private init; }
 
-    /// <summary>The largest number of payload bytes for Scan; 0 for the state machine's own limit.</summary>
+    /// <summary>The limit on the bytes that Scan, List or Changes returns; 0 for <c>QueueLimits.ScanBytesMax</c>.</summary>
     public int BytesMax { get; private init; }
 
     /// <summary>The earliest time of publication for Scan, in Unix milliseconds.</summary>
@@ -33,7 +33,7 @@ public sealed record QueueQuery
     /// <summary>Whether Scan returns dead messages only.</summary>
     public bool DeadOnly { get; private init; }
 
-    /// <summary>Whether a scan for dead messages also returns the dead letters of other queues.</summary>
+    /// <summary>Whether a scan for dead messages also returns the dead letters that other queues have moved to this one.</summary>
     internal bool IncludesLetters { get; init; }
 
     /// <summary>The key for Get, or the key prefix for List and Changes.</summary>

@@ -16,7 +16,7 @@ public static class QueueRemoval
         CancellationToken cancellationToken
     ) => commands.PurgeAsync(queue, below, progress: null, cancellationToken);
 
-    /// <summary>Removes a queue with its messages and keys.</summary>
+    /// <summary>Removes a queue with its messages and dedupe keys.</summary>
     /// <returns>Ok, or why the queue still exists.</returns>
     public static Task<QueueStatus> DeleteAsync(this IQueueCommands commands, QueueId queue, CancellationToken cancellationToken) =>
         commands.DeleteAsync(queue, progress: null, cancellationToken);

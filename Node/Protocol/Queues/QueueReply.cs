@@ -33,7 +33,7 @@ public sealed record QueueReply
     /// <summary>The leased messages.</summary>
     public IReadOnlyList<LeasedMessage> Messages { get; init; } = [];
 
-    /// <summary>The number of messages that Purge removed.</summary>
+    /// <summary>The number of messages that Purge or Discard removed.</summary>
     public int Purged { get; init; }
 
     /// <summary>
@@ -56,6 +56,6 @@ public sealed record QueueReply
     /// <summary>Whether it is the reply to an earlier command with the same idempotency key.</summary>
     internal bool IsReplayed { get; init; }
 
-    /// <summary>The data that the earlier command's sender stored with the idempotency key.</summary>
+    /// <summary>In a replayed reply, the data that the sender of the first command stored with the idempotency key.</summary>
     internal ReadOnlyMemory<byte> Note { get; init; }
 }

@@ -26,7 +26,7 @@ public readonly record struct QueueStats
     /// </summary>
     public ulong Dropped { get; init; }
 
-    /// <summary>Messages that were rejected because their key had been accepted before.</summary>
+    /// <summary>Messages that were rejected because their dedupe key had been accepted before.</summary>
     public ulong Duplicates { get; init; }
 
     /// <summary>Messages that were rejected because the queue had reached its limit of accepted messages.</summary>
@@ -42,8 +42,8 @@ public readonly record struct QueueStats
     public ulong Bytes { get; init; }
 
     /// <summary>
-    /// When the oldest message was published, in Unix milliseconds; 0 if there is none. It can be up to a second too early, or up to a
-    /// hundredth of the message's age.
+    /// When the oldest message was published, in Unix milliseconds; 0 if there is none. The value can be too early by up to a second, or by
+    /// up to a hundredth of the message's age.
     /// </summary>
     public ulong Oldest { get; init; }
 

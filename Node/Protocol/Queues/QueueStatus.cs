@@ -15,7 +15,7 @@ public enum QueueStatus
     /// <summary>A queue of this name exists with other options.</summary>
     QueueDiffers = 3,
 
-    /// <summary>The limit on queues is reached.</summary>
+    /// <summary>The limit on the number of queues is reached.</summary>
     QueuesFull = 4,
 
     /// <summary>The lease has expired or ended, or never existed.</summary>
@@ -62,7 +62,7 @@ public enum QueueStatus
     /// <summary>The queue has reached its limit on the bytes of messages that it holds at one time.</summary>
     QueueBytesFull = 17,
 
-    /// <summary>The queue has accepted <see cref="QueueLimits.KeysMax"/> keys.</summary>
+    /// <summary>The queue has accepted <see cref="QueueLimits.KeysMax"/> dedupe keys.</summary>
     QueueKeysFull = 18,
 
     /// <summary>The oldest message of the queue is <see cref="QueueLimits.OffsetSpanMax"/> messages behind the newest one.</summary>
@@ -83,6 +83,8 @@ public enum QueueStatus
     /// <summary>The queue has reached its lifetime limit on accepted messages, and the transaction requires it to accept another.</summary>
     QueueAcceptedFull = 24,
 
-    /// <summary>The idempotency key of the command has been used.</summary>
+    /// <summary>
+    /// An earlier command has used the same idempotency key, so this one was not executed. The reply carries the stored result.
+    /// </summary>
     Repeated = 25,
 }

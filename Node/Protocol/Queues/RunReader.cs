@@ -10,7 +10,7 @@ namespace Wetware.Protocol.Queues;
 /// <remarks>
 /// Take two messages: "ab" without headers, and "c" with the headers H (16 bytes). The sizes are 2 and 0x80000015 (21 with the headers
 /// bit). The bytes are "ab", then 16 as four bytes, H and "c". That is how a queue stores messages, so each is copied in one piece, and a
-/// file can refer to it in the log.
+/// snapshot can refer to its bytes in the Raft log.
 /// </remarks>
 internal readonly ref struct RunReader
 {

@@ -15,7 +15,7 @@ internal enum TransferStep : byte
     /// <summary>Takes queues out of service in the source. The step's fields hold the numbers of these queues.</summary>
     Close,
 
-    /// <summary>Copies the final states of some messages, with the payloads that are missing.</summary>
+    /// <summary>Copies the final states of some messages, with the payloads that no Draft step has copied.</summary>
     Messages,
 
     /// <summary>Copies some of the keys by which duplicates are detected.</summary>
@@ -24,7 +24,7 @@ internal enum TransferStep : byte
     /// <summary>Copies the counters and the times of publication.</summary>
     Counters,
 
-    /// <summary>Stores a key with its value and its revision.</summary>
+    /// <summary>Stores a key of the key-value store with its value and its revision.</summary>
     Key,
 
     /// <summary>Puts all copied queues in service. If they have many messages, one step only prepares some of them.</summary>

@@ -1,6 +1,8 @@
 namespace Wetware.Protocol.Routing;
 
-/// <summary>Changes of a query's answer, to be applied in this order.</summary>
+/// <summary>
+/// Changes in the answer to a watched query of the routing table (the list of running nodes), to be applied in this order.
+/// </summary>
 /// <param name="Items">The changes.</param>
 /// <param name="IsCurrent">
 /// Whether the answer is complete and consistent after these changes. The changes until the first time that this is true are the initial

@@ -5,8 +5,8 @@ using Wetware.Core.Text;
 namespace Wetware.Protocol.Routing;
 
 /// <summary>
-/// A test that the records of a query must pass, such as <c>cores&gt;=8</c>. If the operand is a number, a label is compared numerically.
-/// Everything else is compared in byte order. Immutable.
+/// A test that the records of nodes must pass in a query of the routing table, such as <c>cores&gt;=8</c>. If the operand is a number, a
+/// label is compared numerically. Everything else is compared in byte order. Immutable.
 /// </summary>
 public sealed class Condition
 {

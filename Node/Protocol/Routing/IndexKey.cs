@@ -6,7 +6,9 @@ using Wetware.Core;
 
 namespace Wetware.Protocol.Routing;
 
-/// <summary>An operand of a query: a key of an index, or a prefix of keys.</summary>
+/// <summary>
+/// An operand of a query of the routing table (the list of running nodes): a key of one of its indexes, or a prefix of keys.
+/// </summary>
 public sealed class IndexKey
 {
     private const int HexDigitsMax = 16;

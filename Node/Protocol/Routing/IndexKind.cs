@@ -6,7 +6,7 @@ public enum IndexKind
     /// <summary>By peer id, in the order of its base58 text.</summary>
     Peer,
 
-    /// <summary>By server id, in the order of the number.</summary>
+    /// <summary>By server id, which identifies one run of a peer's process, in numerical order.</summary>
     Server,
 
     /// <summary>By host name, in byte order. It contains the records that have a host name.</summary>

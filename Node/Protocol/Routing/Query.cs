@@ -6,10 +6,10 @@ using Wetware.Core;
 namespace Wetware.Protocol.Routing;
 
 /// <summary>
-/// A query of the routing table. It selects all records, the records of a key, or those in a range of keys, with an optional limit. The
-/// result is in ascending or descending order. A descending query goes from <see cref="Start"/> down to <see cref="End"/>, and both are
-/// inclusive. A record is returned once, even if several of its labels match. Immutable.
-/// Invariant: both keys are of <see cref="Kind"/>.
+/// A query of the routing table, which has a record for each running node. It selects all records, the records with one key of an index, or
+/// those in a range of keys, with an optional limit. The result is in ascending or descending order. A descending query goes from
+/// <see cref="Start"/> down to <see cref="End"/>, and both are inclusive. A record is returned once, even if several of its labels match.
+/// Immutable. Invariant: both keys are of <see cref="Kind"/>.
 /// </summary>
 public sealed record Query
 {

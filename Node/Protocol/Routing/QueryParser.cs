@@ -6,9 +6,9 @@ namespace Wetware.Protocol.Routing;
 /// <summary>
 /// Parses the text of a query:
 /// <code>[WHERE condition | FROM key [TO key] | TO key] [AND condition]... [LIMIT n] [REVERSE]</code>
-/// A <see cref="Condition"/> is a name, a <see cref="Relation"/> and a value: <c>region=us-east-1</c>, <c>cores&gt;=8</c>. A key is one
-/// with <c>=</c> or <c>==</c>. A range includes its ends and stays within its label. Put a value with spaces in quotes. Keywords are not
-/// case-sensitive.
+/// A <see cref="Condition"/> is a name, a <see cref="Relation"/> and a value: <c>region=us-east-1</c>, <c>cores&gt;=8</c>. A key is a
+/// condition with <c>=</c> or <c>==</c>. A range includes its ends, and covers only the values of one name, even if an end is left out. Put
+/// a value with spaces in quotes. Keywords are not case-sensitive.
 /// </summary>
 public static class QueryParser
 {

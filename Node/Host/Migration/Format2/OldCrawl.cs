@@ -7,7 +7,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Host.Migration.Format2;
 
 /// <summary>A crawl of format 2, which kept everything in queues.</summary>
-/// <param name="Id">The offset of its request, plus one.</param>
+/// <param name="Id">The offset of its request in the queue "crawls", plus one.</param>
 /// <param name="Request">The request, with its program while the crawl runs.</param>
 /// <param name="Urls">The queue of waiting URLs; null if no node had begun the crawl.</param>
 /// <param name="Results">The results; null if no node had begun the crawl.</param>
@@ -44,7 +44,8 @@ internal sealed record OldCrawl(ulong Id, CrawlRequest Request, OldQueue? Urls, 
             ),
         ];
 
-        // Clients could also have queues with these names. They count as the crawler's only if every request in them is a crawl.
+        // Clients could also have queues with these names. The three queues count as the crawler's only if every message in "crawls" is a
+        // valid request for a crawl.
         OldQueue?[] shared = crawls.Count > 0 && crawls.Count == requests!.Messages.Count ? [requests, cancelled, programs] : [];
         others =
         [

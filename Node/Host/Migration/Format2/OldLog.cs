@@ -14,7 +14,8 @@ namespace Wetware.Host.Migration.Format2;
 /// </summary>
 internal sealed class OldLog : IDisposable
 {
-    // The identity file has two copies of: magic 8, checksum 4, format 4, and 32 more bytes. The checksum covers everything after it.
+    // The identity file has two copies of these fields: magic (8 bytes), checksum (4), format (4), and 32 more bytes. The checksum covers
+    // everything after it.
     private const string IdentityName = "identity";
     private const int CopyStride = 1 << 16;
     private const int CopyBytes = 48;
@@ -52,7 +53,8 @@ internal sealed class OldLog : IDisposable
     public LogIdentity Identity => _log.Identity;
 
     /// <summary>
-    /// The member number of the log's owner: the number of its peer, with the last three bytes taken from the id of the data folder.
+    /// The Raft node id of the log's owner: the number of its peer, with the lowest three bytes taken from the data folder's incarnation
+    /// (its random id).
     /// </summary>
     public NodeId Self => new((Identity.Node.Value & ~FolderMask) | (Identity.Incarnation & FolderMask));
 

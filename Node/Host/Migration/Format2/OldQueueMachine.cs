@@ -5,9 +5,9 @@ using Wetware.Capnp;
 namespace Wetware.Host.Migration.Format2;
 
 /// <summary>
-/// Applies the commands of format 2 as its release did, without replies. The current state machine cannot do that: it has other limits, so
-/// it would accept commands that were refused. The positions of fields are those of the struct <c>Command</c> in that format's
-/// <c>queue.capnp</c>.
+/// Applies the commands of format 2 as the release that wrote them did, but builds no replies. The current <c>QueueMachine</c> cannot do
+/// that: it has other limits, so it would accept commands that were refused. The positions of fields are those of the struct <c>Command</c>
+/// in that format's <c>queue.capnp</c>.
 /// </summary>
 internal sealed class OldQueueMachine(OldState state, OldSessions sessions)
 {

@@ -2,7 +2,7 @@ namespace Wetware.Host.Migration.Format2;
 
 /// <summary>
 /// The command sessions of format 2, by which retries were recognized. They tell which commands in a log were repetitions. Only the sizes
-/// of their replies matter, because these decided when a session ended.
+/// of their replies matter, because the limit on their total size decided when a session ended.
 /// </summary>
 internal sealed class OldSessions
 {

@@ -6,7 +6,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Migration.Format2;
 
-/// <summary>Reads a snapshot of format 2: members, queues and sessions. The file checks each chunk that it returns.</summary>
+/// <summary>
+/// Reads a snapshot of format 2: members, queues and sessions. The <c>SnapshotReader</c> verifies each chunk that it returns.
+/// </summary>
 internal sealed class OldSnapshot(SnapshotReader file)
 {
     private readonly byte[] _field = new byte[16];
