@@ -10,11 +10,14 @@ internal interface IAccounts
     /// <summary>The certificate of this node; empty if it has none.</summary>
     ReadOnlyMemory<byte> OwnCertificate { get; }
 
-    /// <summary>Learns the revocations, the certificates and the policy from a majority. A node that has just started may have missed some.</summary>
+    /// <summary>
+    /// Brings this node's copy of the revocations, the certificates and the policy up to date, which needs a quorum. A node that has just
+    /// started may have missed changes to them.
+    /// </summary>
     Task RefreshAsync();
 
     /// <summary>Returns the current rights of an account.</summary>
-    /// <exception cref="WetwareException">It is not admitted, or has no rights.</exception>
+    /// <exception cref="WetwareException">The account is not admitted, or has no rights.</exception>
     Task<SessionRights> AdmitAsync(PeerId account, ReadOnlyMemory<byte> certificate);
 
     /// <summary>Opens a session. The caller must dispose it.</summary>

@@ -58,7 +58,7 @@ internal sealed class KeyWatch(GroupReplica replica, ReplicatedQueues machine, b
         }
         catch (IOException)
         {
-            // Count a read error as a change. The module's own query then reports the error.
+            // Count a read error as a change. The watching module then reads the key itself, and gets the error.
             return ulong.MaxValue;
         }
     }

@@ -52,13 +52,13 @@ public sealed class ModuleContext
     /// <summary>The absolute path of the node's data folder. A module's files there are not replicated or backed up.</summary>
     public string DataFolder => _node.Env.Folder.FullPath;
 
-    /// <summary>The peers that are believed to run now.</summary>
+    /// <summary>The nodes that are running at the moment, as far as this node knows from gossip.</summary>
     public RoutingSnapshot RoutingTable => _node.Gossip.Table.Snapshot;
 
     /// <summary>The node's status in the first group: Raft group 1, which every member replicates.</summary>
     public GroupStatus Status => _node.Member.Group.Status;
 
-    /// <summary>Completes at the next change of <see cref="Status"/>. To miss none, read this property first.</summary>
+    /// <summary>Completes at the next change of <see cref="Status"/>. To miss no change, read this property before the status.</summary>
     public Task StatusChanged => _node.Member.Group.Changed;
 
     /// <summary>Carries out commands in the first group, exactly once each, without a check of rights.</summary>
@@ -85,7 +85,10 @@ public sealed class ModuleContext
     public TInstance? Find<TInstance>()
         where TInstance : ModuleInstance => _earlier.OfType<TInstance>().FirstOrDefault();
 
-    /// <summary>Returns the <see cref="ClusterLevel"/> of this node's replica, which <see cref="Status"/> shows a moment later.</summary>
+    /// <summary>
+    /// Returns the <see cref="ClusterLevel"/> that this node's replica of the first group has applied. <see cref="Status"/> can lag behind
+    /// it for a moment.
+    /// </summary>
     public Task<int> GetLevelAsync() => _node.First.Queues.LevelAsync();
 
     /// <summary>Returns replicated keys that no session can reach. Nodes without the module store and back them up too.</summary>
@@ -105,7 +108,10 @@ public sealed class ModuleContext
         return new KeyWatch(Router.First.Replica, Replica, OpenKeys(space).Key(key)).RunAsync(changed, cancellationToken);
     }
 
-    /// <summary>Sends a message of a topic to all nodes, this one included, at most once. Subscribers of the topic get it too.</summary>
+    /// <summary>
+    /// Sends a message of a topic to all nodes, this one included, at most once. The receivers that modules have added with
+    /// <c>OnBroadcast</c> get it, and so do the subscribers of the topic.
+    /// </summary>
     /// <param name="topic">1 to 255 bytes without control characters.</param>
     /// <param name="message">At most 32 KiB.</param>
     /// <exception cref="WetwareException">An argument is beyond these limits, or the node is stopping.</exception>
@@ -133,7 +139,7 @@ public sealed class ModuleContext
         };
     }
 
-    /// <summary>Adds a source of the node's health conditions. Each check reads it, so it must not block.</summary>
+    /// <summary>Adds a source of the node's health conditions. Each health check calls the function, so it must not block.</summary>
     public void AddConditions(Func<IEnumerable<HealthCondition>> read)
     {
         ArgumentNullException.ThrowIfNull(read);
@@ -158,8 +164,8 @@ public sealed class ModuleContext
     public Task SuperviseAsync(string name, Task job, CancellationToken stopping) => Jobs.WatchAsync(name, job, stopping);
 
     /// <summary>
-    /// Validates a namespace of keys. A dot keeps modules out of the runtime's own namespaces, which have none. The two namespaces that the
-    /// programs module already has in stored data are exempt.
+    /// Validates a namespace of keys. A dot keeps modules out of the runtime's own namespaces, which have none. The two namespaces of the
+    /// programs module are exempt, because stored data already uses those names.
     /// </summary>
     private static string Checked(string space) =>
         space is "programs" or ServiceNames.Names || (space.AsSpan().Contains('.') && !space.AsSpan().Contains('/'))

@@ -25,8 +25,8 @@ internal sealed class ModuleSet(JobSupervisor jobs) : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the background work.</summary>
-    /// <param name="limit">Ends the wait for it.</param>
+    /// <summary>Cancels the background work of each module in turn, and waits for it to end.</summary>
+    /// <param name="limit">Once it is canceled, the modules are no longer waited for.</param>
     public async Task DrainAsync(CancellationToken limit)
     {
         while (_running.TryPop(out var module))

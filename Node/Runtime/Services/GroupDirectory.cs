@@ -23,7 +23,7 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys) 
     public const string Prefix = "places/";
 
     /// <summary>
-    /// The maximum number of directory entries that one command changes, so that it stays within the limit on operations per transaction.
+    /// The maximum number of places that one command changes, so that the command stays within the limit on operations per transaction.
     /// </summary>
     private const int ChangesMax = 1_024;
 
@@ -51,8 +51,13 @@ internal sealed class GroupDirectory(ReservedKeys keys, ReservedKeys localKeys) 
         return [.. Places.Values];
     }
 
-    /// <summary>Stores entries, together with further operations.</summary>
-    /// <returns>False if an entry has changed since it was read, or if a group would be added while a backup is being opened.</returns>
+    /// <summary>
+    /// Stores places, in transactions of at most <c>ChangesMax</c> places. Each transaction also includes the operations in <c>more</c>.
+    /// </summary>
+    /// <returns>
+    /// False if a place has changed since it was read, or if a group would be added while a backup is taking its consistent view of all
+    /// groups.
+    /// </returns>
     public async Task<bool> WriteAsync(IEnumerable<GroupPlace> places, QueueOperation[] more, CancellationToken stop)
     {
         foreach (var part in places.Chunk(ChangesMax))

@@ -5,11 +5,11 @@ using Wetware.Host.Platform.Budget;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// Limits how many answers the node builds concurrently for one account (the peer id that logged in). A connection is charged for an answer
-/// only when it is complete. Without permits, many small calls could make all their large answers at once. Waiting accounts are served
-/// round-robin, so that a flood delays other accounts little. Safe for concurrent use.
+/// Limits how many answers the node builds concurrently for one account (the peer id that logged in). An answer counts towards its
+/// connection's memory limit only once it is complete. So without these permits, many small calls could make the node build all their large
+/// answers at once. Waiting accounts are served round-robin, so that a flood delays other accounts little. Safe for concurrent use.
 /// </summary>
-/// <param name="shared">The permits of all accounts of the node; null for an account outside one.</param>
+/// <param name="shared">The permits of all accounts of the node; null to use permits that no other account shares, as in tests.</param>
 internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
 {
     /// <summary>
@@ -45,7 +45,7 @@ internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
     /// Takes a permit for a call about members or groups, or the start of a crawl. These ask other nodes and write to the log. It
     /// does not wait, so that neither queries nor other accounts can keep an operator out.
     /// </summary>
-    /// <exception cref="WetwareException">The account has too many of them in progress.</exception>
+    /// <exception cref="WetwareException">The account has too many such calls in progress.</exception>
     public Permit ForOrder() =>
         _shared.Orders.TryAcquire(this)
             ? new Permit(_shared.Orders, this)

@@ -4,7 +4,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Sessions;
 
-/// <summary>Makes a method call from this process, which bypasses <see cref="Guarded"/>, fail like an RPC call.</summary>
+/// <summary>
+/// Callers in this process can call a service's methods directly, which bypasses <see cref="Guarded"/>. These methods make such a call fail
+/// in the same cases, and with the same exceptions, as an RPC call.
+/// </summary>
 internal static class DirectCalls
 {
     /// <exception cref="RpcException">The session's rights have been revoked or changed.</exception>

@@ -8,10 +8,11 @@ namespace Wetware.Host.Sessions;
 
 /// <summary>
 /// Wraps an object of a session, and passes calls on while the rights of the account are valid. After that, it refuses calls, and cancels
-/// those in progress. The node's objects that it returns are guarded in the same way, because the account may have passed them on.
+/// those in progress. If a call returns further objects of the node, they are guarded in the same way, so that they stop working even if
+/// the account has passed them on.
 /// </summary>
-/// <param name="server">The object; owned.</param>
-/// <param name="life">How long it can be used.</param>
+/// <param name="server">The object, which this wrapper disposes of.</param>
+/// <param name="life">The lifetime of the account's rights.</param>
 internal sealed class Guarded(ICapabilityServer server, RightsLife life) : ICapabilityServer, IServerWrapper, IDisposable
 {
     private static readonly GuardedCancellation<CallContext> s_cancel = new(Guard.Unowned, static call => call.Cancel());

@@ -6,8 +6,8 @@ using Wetware.Core.HostNames;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// The host patterns in grants for HTTP requests: a host with its port, <c>*.</c> and a domain for its subdomains, or <c>*</c> for all
-/// hosts.
+/// The host patterns in grants for HTTP requests: <c>example.org</c> or <c>example.org:8080</c> for one host, <c>*.example.org</c> for its
+/// subdomains, or <c>*</c> for all hosts.
 /// </summary>
 internal static class HostPattern
 {

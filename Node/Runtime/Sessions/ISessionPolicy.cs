@@ -4,8 +4,8 @@ namespace Wetware.Host.Sessions;
 
 /// <summary>
 /// Decides which services a peer or client gets after it has proved its identity. Called at each login and, for nodes, at each frame of
-/// gossip, so it must be fast. A node without <see cref="Client.ServiceNames.Peering"/> in its grant is not a member. Safe for concurrent
-/// use.
+/// gossip, so it must be fast. A node without <see cref="Client.ServiceNames.Peering"/> in its grant is not admitted to the cluster as a
+/// node. Safe for concurrent use.
 /// </summary>
 public interface ISessionPolicy
 {

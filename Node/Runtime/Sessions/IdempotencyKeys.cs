@@ -10,7 +10,7 @@ internal static class IdempotencyKeys
 {
     /// <summary>
     /// The account of HTTP requests without a token. No private key belongs to this id. The clients of an open cluster and the sessions of
-    /// nodes share its records, because their own accounts differ from process to process.
+    /// nodes share this account's idempotency records, because their own accounts differ from process to process.
     /// </summary>
     public static PeerId Anonymous { get; } = PeerId.FromPublicKey(SHA512.HashData("anonymous HTTP client"u8));
 

@@ -6,14 +6,16 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Sessions;
 
 /// <summary>The identity of this node.</summary>
-/// <param name="Peer">The peer.</param>
-/// <param name="Server">The run of this process.</param>
-/// <param name="Namespace">The cluster.</param>
+/// <param name="Peer">The peer id of the node.</param>
+/// <param name="Server">The id of this run of the node, which changes at each restart.</param>
+/// <param name="Namespace">The name of the cluster.</param>
 /// <param name="HostName">The name of the host on which the node runs.</param>
 /// <param name="Gate">The release of the node, and the cluster level (format version) that other nodes must support.</param>
 internal sealed record LocalNode(PeerId Peer, ServerId Server, string Namespace, string HostName, LevelGate Gate)
 {
-    /// <summary>Whether the session has asked for peer ids in base58, because its library refuses raw bytes in a text.</summary>
+    /// <summary>
+    /// Whether the session has asked for peer ids in base58, because the client's Cap'n Proto library refuses raw bytes in a text field.
+    /// </summary>
     public bool HasTextPeerIds { get; init; }
 
     /// <summary>The services of the modules that the node lacks.</summary>

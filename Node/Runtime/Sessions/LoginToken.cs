@@ -9,7 +9,7 @@ namespace Wetware.Host.Sessions;
 /// A bearer token for the HTTP ports of one cluster. A client signs it with its own key, so nodes store nothing for it. It names an
 /// account and no rights: admission and policy decide at each request.
 /// </summary>
-/// <param name="Account">The signer.</param>
+/// <param name="Account">The peer id of the key that signed the token.</param>
 /// <param name="End">When it expires.</param>
 /// <param name="Certificate">The account's membership certificate; empty if it has none.</param>
 internal sealed record LoginToken(PeerId Account, DateTimeOffset End, ReadOnlyMemory<byte> Certificate)
@@ -27,7 +27,7 @@ internal sealed record LoginToken(PeerId Account, DateTimeOffset End, ReadOnlyMe
     }
 
     /// <summary>Reads the header <c>Authorization</c> of a request.</summary>
-    /// <exception cref="WetwareException">It has no valid token.</exception>
+    /// <exception cref="WetwareException">The header has no valid token.</exception>
     public static LoginToken Read(string header, string ns, TimeProvider time)
     {
         const string Bearer = "Bearer ";

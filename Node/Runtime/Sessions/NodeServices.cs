@@ -20,8 +20,8 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<ISessionService
         );
 
     /// <summary>
-    /// Opens a session for the HTTP API, with only services that hold no resource except memory. It always includes the queue service, for
-    /// its <see cref="IdempotencyKeys"/>. Each other key and queue still needs its right.
+    /// Opens a session for the HTTP API, with only services that hold no resource except memory. It includes the queue service even if that
+    /// is not granted, so that the account can use its own <see cref="IdempotencyKeys"/>. Every other key and queue still needs a grant.
     /// </summary>
     public NodeSession OpenForHttp(SessionRights rights) =>
         Open(
@@ -37,7 +37,10 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<ISessionService
             IdempotencyKeys.Of(rights)
         );
 
-    /// <summary>Opens a session for the node's own work, with only the queues, and the reserved keys that have a prefix.</summary>
+    /// <summary>
+    /// Opens a session for the node's own work, with only the queue service. It can also use the reserved keys that start with the given
+    /// prefix.
+    /// </summary>
     public NodeSession OpenQueues(SessionRights rights, string reservedKeys) =>
         Open(rights, node, static service => service.Name is ServiceNames.Queues, reservedKeys);
 

@@ -4,7 +4,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Sessions;
 
 /// <summary>The lifetime of an account's rights: signals when they are revoked or changed. Safe for concurrent use.</summary>
-/// <param name="permits">The permits that the account shares with the others of its node.</param>
+/// <param name="permits">The permits that the account shares with the other accounts on this node.</param>
 // A CancellationTokenSource without a timer has no resources to release.
 #pragma warning disable CA1001
 internal sealed class RightsLife(AccountLimiter.Shared? permits = null)

@@ -21,7 +21,9 @@ public sealed class SessionContext
     /// <summary>Canceled when the rights of the account have changed.</summary>
     public CancellationToken Revoked => Rights.Changed;
 
-    /// <summary>Completes when everything that the session has started through the earlier services has ended.</summary>
+    /// <summary>
+    /// Completes when everything that the session has started, through the services that have been opened so far, has ended.
+    /// </summary>
     public Task Ended => _session.Ended;
 
     /// <summary>What the account of the session can do.</summary>
@@ -39,8 +41,8 @@ public sealed class SessionContext
     public Capability Serve(ICapabilityServer server) => Rights.Serve(server);
 
     /// <summary>
-    /// Returns the session with the parts of the earlier services, for use inside the session itself. It does not keep the session alive.
-    /// The caller must dispose it.
+    /// Returns the session with the capabilities of the services that have been opened so far, for use inside the session itself. It does
+    /// not keep the session alive. The caller must dispose it.
     /// </summary>
     internal HeldSession Borrow() => HeldSession.Make(_session.WriteBorrowed);
 }

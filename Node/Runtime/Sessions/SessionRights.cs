@@ -8,8 +8,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Sessions;
 
 /// <summary>
-/// What an account (the peer id that logged in) can do on this node, until its rights change. Then all objects that were made with them
-/// refuse calls, also those that the account has passed on. Safe for concurrent use.
+/// What an account (the peer id that logged in) can do on this node, until its rights change. Then all objects that were made with the old
+/// rights refuse calls, including those that the account has passed on. Safe for concurrent use.
 /// </summary>
 internal sealed class SessionRights
 {
@@ -20,7 +20,7 @@ internal sealed class SessionRights
     /// <param name="grant">What is granted to it.</param>
     /// <param name="rule">A human-readable description of the rule that determined the rights.</param>
     /// <param name="certificate">The certificate of the account; null if it has none.</param>
-    /// <param name="permits">The permits that the account shares with the others of its node.</param>
+    /// <param name="permits">The permits that the account shares with the other accounts on this node.</param>
     public SessionRights(
         PeerId account,
         SessionGrant grant,
@@ -71,7 +71,9 @@ internal sealed class SessionRights
     /// <inheritdoc cref="SessionGrant.QueueBytesMax"/>
     public long? QueueBytesMax => new[] { _grant.QueueBytesMax, _part.QueueBytesMax }.Min();
 
-    /// <summary>The patterns of the keys that count towards the quota. A session cannot leave keys out by restricting itself.</summary>
+    /// <summary>
+    /// The patterns of the keys that count towards the account's storage quota. A session cannot leave keys out by restricting itself.
+    /// </summary>
     public IReadOnlyList<string> PaidKeys => [.. _grant.PatternsOf(ServiceNames.Queues, GrantText.Write), IdempotencyKeys.Of(this) + "*"];
 
     /// <summary>How long the rights are valid. Restricted copies of these rights share it.</summary>
@@ -97,7 +99,7 @@ internal sealed class SessionRights
         new(Account, _grant, _part, PartTexts, rule, certificate, Life);
 
     /// <summary>Returns a subset of these rights. It is revoked together with them.</summary>
-    /// <param name="texts">The part, as <see cref="SessionGrant.Parse"/> reads it; empty for all.</param>
+    /// <param name="texts">The grants to keep, as <see cref="SessionGrant.Parse"/> reads them; empty to keep all.</param>
     /// <exception cref="WetwareException">A text is invalid, or names a service that is not granted.</exception>
     public SessionRights Restrict(IReadOnlyList<string> texts)
     {
@@ -119,7 +121,10 @@ internal sealed class SessionRights
     public bool Allows(string service, string action, string name) =>
         Allows(_grant, service, action, name) && Allows(_part, service, action, name);
 
-    /// <summary>Whether a queue counts towards the quota. A session cannot leave queues out by restricting itself.</summary>
+    /// <summary>
+    /// Whether a queue counts towards the account's storage quota, as all do to which it may publish. A session cannot leave queues out by
+    /// restricting itself.
+    /// </summary>
     public bool PaysFor(string queue) =>
         !queue.StartsWith(GrantText.Reserved, StringComparison.Ordinal) && Allows(_grant, ServiceNames.Queues, GrantText.Publish, queue);
 

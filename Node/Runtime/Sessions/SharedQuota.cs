@@ -6,7 +6,7 @@ namespace Wetware.Host.Sessions;
 /// A resource of a node that all accounts share, such as the memory for values that clients store on the node. One account can take three
 /// quarters of it, so that it leaves room for others. Invariant: the total is the sum over all accounts. Safe for concurrent use.
 /// </summary>
-/// <param name="limit">The total.</param>
+/// <param name="limit">The most that all accounts together can take.</param>
 /// <param name="units">The name of the unit, for error messages.</param>
 internal sealed class SharedQuota(ExceededLimit limit, string units)
 {

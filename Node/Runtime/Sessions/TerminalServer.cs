@@ -25,7 +25,10 @@ internal sealed class TerminalServer(
     /// <summary>The maximum size of the grants that a login requests, in bytes. The reply repeats them in the session.</summary>
     private const int GrantsBytesMax = 32 << 10;
 
-    /// <summary>How long an account can take to sign. It has the key in memory, or uses an agent.</summary>
+    /// <summary>
+    /// How long a client can take to sign the login challenge. That is quick, because it has its private key in memory or in a signing
+    /// agent.
+    /// </summary>
     private static readonly TimeSpan s_signTimeout = TimeSpan.FromSeconds(5);
 
     public async ValueTask LoginAsync(CallContext<Terminal.LoginParams.Reader, Terminal.LoginResults.Builder> call)

@@ -6,8 +6,8 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
-/// The pinned blobs as the bytes of a <see cref="BlobArchiveFormat"/>. It stores only an index, and fetches the blocks again when they are
-/// read, so a backup needs no room for a copy. Safe for concurrent reads.
+/// The pinned blobs as the bytes of a <see cref="BlobArchiveFormat"/>. It stores only an index, and fetches each block again when its part
+/// of the archive is read, so a backup needs no room for a copy. Safe for concurrent reads.
 /// </summary>
 internal sealed class BlobArchive
 {
@@ -31,7 +31,7 @@ internal sealed class BlobArchive
     /// <param name="book">The pins.</param>
     /// <param name="exchange">Finds the blocks.</param>
     /// <param name="level">
-    /// The cluster level (format version). At level 1 no blobs are included, because its release cannot restore them.
+    /// The cluster level (format version). At level 1 no blobs are included, because the Wetware release of that level cannot restore them.
     /// </param>
     /// <param name="stop">Cancels the reading.</param>
     public static async Task<BlobArchive> OpenAsync(PinStore book, BlockExchange exchange, int level, CancellationToken stop)
@@ -124,8 +124,8 @@ internal sealed class BlobArchive
         }
     }
 
-    /// <param name="Cid">The block, or the root.</param>
-    /// <param name="Root">The blob of the block; none in the record of a root.</param>
-    /// <param name="Bytes">The size of the record.</param>
+    /// <param name="Cid">The id of the block; in the record that ends a blob, the id of the blob's root.</param>
+    /// <param name="Root">The root of the blob to which the block belongs; none in the record that ends a blob.</param>
+    /// <param name="Bytes">The size of the encoded record.</param>
     private readonly record struct Record(Cid Cid, Cid Root, int Bytes);
 }

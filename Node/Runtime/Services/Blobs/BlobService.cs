@@ -11,15 +11,15 @@ namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
 /// The service for blobs: content-addressed files. Every node has it, because every node stores copies of pinned blobs and makes backups. A
-/// node without blobs opens nothing until the first use.
+/// node that stores no blobs opens its store only at the first use.
 /// </summary>
 internal sealed class BlobService : ISessionService, IAsyncDisposable
 {
     private readonly Lazy<Store> _store;
 
     /// <param name="env">The environment of the node.</param>
-    /// <param name="keys">The reserved keys of blobs.</param>
-    /// <param name="pinKeys">The reserved keys that store each account's pins.</param>
+    /// <param name="keys">The reserved keys that store the pins, one for each pinned blob.</param>
+    /// <param name="pinKeys">Holds the one reserved key on which concurrent additions of pins conflict.</param>
     /// <param name="hosts">The nodes of the cluster.</param>
     public BlobService(NodeEnvironment env, ReservedKeys keys, ReservedKeys pinKeys, IHosts hosts)
     {
@@ -33,7 +33,7 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
         });
         if (env.Folder.HasBlobs)
         {
-            // Open the store at once: stored blobs need their upkeep even if no call comes.
+            // Open the store at once: the copies of stored blobs must be checked and repaired even if no call comes.
             _ = _store.Value;
         }
     }
@@ -49,7 +49,7 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
 
     public PinKeeper Keeper => _store.Value.Keeper;
 
-    /// <summary>Returns the stored blocks; null if the node has none.</summary>
+    /// <summary>Returns the folder of blocks; null if the store is not open, in which case the node has no blocks.</summary>
     public BlockFolder? FindBlocks() => _store.IsValueCreated ? _store.Value.Blocks : null;
 
     public SessionPart Open(SessionContext session) =>

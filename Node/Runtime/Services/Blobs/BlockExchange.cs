@@ -13,7 +13,7 @@ namespace Wetware.Host.Services.Blobs;
 /// <summary>Finds blocks on this node or on others, and caches what it fetches. Safe for concurrent use.</summary>
 internal sealed class BlockExchange(BlockFolder folder, IHosts hosts, TimeProvider time)
 {
-    /// <summary>Limits the searches on other nodes.</summary>
+    /// <summary>Limits the number of blocks that this node fetches from other nodes at a time.</summary>
     public RateLimiter Searches { get; init; } = Permits.Of(Limits.ReadsMax);
 
     /// <summary>
@@ -31,7 +31,10 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts, TimeProvid
         ];
     }
 
-    /// <summary>Returns a verified block. Without a root, only this node is searched.</summary>
+    /// <summary>
+    /// Returns a verified block. The root of its blob decides the order in which other nodes are asked. Without a root, only this node is
+    /// searched.
+    /// </summary>
     /// <exception cref="WetwareException">No node has sent it.</exception>
     public async Task<byte[]> GetAsync(Cid cid, Cid root, CancellationToken cancellationToken)
     {
@@ -74,7 +77,7 @@ internal sealed class BlockExchange(BlockFolder folder, IHosts hosts, TimeProvid
                 { Length: <= Protocol.Blobs.Limits.BlockBytesMax } block
             )
             {
-                // A node without room, or with a full disk, still passes the block on.
+                // A failure to cache the block is ignored: if this node has no room, or a full disk, the caller still gets the block.
                 Task cached = folder.WithPermitAsync(PeerId.None, () => folder.Write(cid, block), cancellationToken);
                 await cached.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 return block;

@@ -3,7 +3,9 @@ using Wetware.Core.Multiformats;
 
 namespace Wetware.Host.Services.Blobs;
 
-/// <summary>A file of a <see cref="BlockFolder"/>, for readers that must not change the order of its cache.</summary>
+/// <summary>
+/// A file of a <see cref="BlockFolder"/>, for code that reads blocks without marking them as recently used in the folder's cache.
+/// </summary>
 /// <param name="Path">Its path.</param>
 /// <param name="Cid">The id of its block.</param>
 /// <param name="Bytes">Its length.</param>

@@ -8,7 +8,7 @@ namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
 /// The blocks of a node: a file for each, named by its id, and an empty file for each blob that the node holds. A held blob is one that
-/// this node must keep. Each held blob has a claim on its blocks, and unclaimed blocks are a cache. The folder is read at the first use.
+/// this node must keep. Each held blob has a claim on its blocks, and unclaimed blocks are a cache. The files are indexed at the first use.
 /// Safe for concurrent use.
 /// </summary>
 internal sealed class BlockFolder(string path, long bytesMax)
@@ -94,7 +94,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
         });
     }
 
-    /// <summary>Stops holding a blob, and deletes its blocks unless others need them.</summary>
+    /// <summary>Stops holding a blob, and deletes those of its blocks that no other held blob claims.</summary>
     public void Drop(Cid root) =>
         Locked(() =>
         {
@@ -107,7 +107,9 @@ internal sealed class BlockFolder(string path, long bytesMax)
             Tree(root).Where(cid => !_claims.ContainsKey(cid)).ToList().ForEach(Delete);
         });
 
-    /// <summary>Waits for the operation in progress, and refuses later ones, because calls can outlast their node.</summary>
+    /// <summary>
+    /// Waits for the operation in progress, and refuses later ones, because a call can still run after the node has stopped.
+    /// </summary>
     public void Close()
     {
         lock (_lock)
@@ -121,7 +123,10 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
     private static long Charge(long bytes) => Math.Max(bytes, Limits.BlockBytesMin);
 
-    /// <summary>Syncs a block. If that fails, the block is deleted, because a second sync would succeed without writing it.</summary>
+    /// <summary>
+    /// Syncs a block. If that fails, the block is deleted, because the operating system could report a second sync as successful although
+    /// the data never reached the disk.
+    /// </summary>
     private void Sync(Cid cid)
     {
         using var file = File.OpenHandle(FileOf(cid), FileMode.Open, FileAccess.Write, FileShare.Read | FileShare.Delete);

@@ -4,8 +4,8 @@ namespace Wetware.Host.Services.Blobs;
 internal static class Limits
 {
     /// <summary>
-    /// The maximum number of pinned blobs in the cluster. The nodes that store a blob check its copies in every round. Further pins are
-    /// refused.
+    /// The maximum number of pinned blobs in the cluster. Further pins are refused. It is limited because the nodes that store a blob check
+    /// its copies every <c>RoundSeconds</c>.
     /// </summary>
     public const int PinsMax = 4_096;
 
@@ -20,17 +20,20 @@ internal static class Limits
     /// <summary>Seconds that a node has to send a block. Then the next node is asked.</summary>
     public const int AskSeconds = 5;
 
-    /// <summary>Seconds between two checks of the copies, about the time in which a dead node is noticed.</summary>
+    /// <summary>
+    /// Seconds between two checks that each pinned blob has enough copies, about the time in which a dead node is noticed.
+    /// </summary>
     public const int RoundSeconds = 10;
 
     /// <summary>
-    /// Requests for a blob's blocks are spread randomly over this many of its preferred nodes, before others are asked. It is the usual
-    /// number of copies.
+    /// Requests for a blob's blocks are spread randomly over this many of its preferred nodes, before others are asked. The value is the
+    /// usual number of copies of a blob.
     /// </summary>
     public const int Sources = 3;
 
     /// <summary>
-    /// The maximum number of blocks that a node fetches for clients at a time, which bounds their memory. Further requests wait.
+    /// The maximum number of blocks that a node fetches from other nodes at a time, which bounds the memory for these blocks. Further
+    /// requests wait.
     /// </summary>
     public const int ReadsMax = 32;
 

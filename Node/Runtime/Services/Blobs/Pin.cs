@@ -12,7 +12,10 @@ internal sealed record Pin(Cid Cid, long Size, Dictionary<Guid, int> Owners)
     private const int HeadBytes = 1 + sizeof(long);
     private const int OwnerBytes = 16;
 
-    /// <summary>The account that pins the modules of detached programs. Nobody has a private key for it.</summary>
+    /// <summary>
+    /// The account that pins the WebAssembly modules of detached programs, which outlive the client that started them. Nobody has a private
+    /// key for this account.
+    /// </summary>
     public static PeerId Programs { get; } = PeerId.FromPublicKey(SHA512.HashData("detached programs"u8));
 
     public bool IsModule => Owners.ContainsKey(OwnerOf(Programs));

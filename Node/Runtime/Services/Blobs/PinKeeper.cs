@@ -8,9 +8,9 @@ using Wetware.Protocol.Blobs;
 namespace Wetware.Host.Services.Blobs;
 
 /// <summary>
-/// Keeps pinned blobs on enough nodes. The pins are replicated keys. Each holder (a node that stores the blob) asks the nodes, in
-/// rendezvous-hash order (their rank), to store it too. A holder drops its copy only if enough higher-ranked nodes have one, so the
-/// top-ranked holders never drop theirs. Safe for concurrent use.
+/// Keeps pinned blobs on enough nodes. The pins are replicated keys. In periodic rounds, each holder (a node that stores the blob) asks the
+/// nodes, in rendezvous-hash order (their rank), to store it too, until enough of them do. A holder drops its copy only if enough
+/// higher-ranked nodes have one, so the top-ranked holders never drop theirs. Safe for concurrent use.
 /// </summary>
 internal sealed class PinKeeper : IAsyncDisposable
 {
@@ -51,7 +51,7 @@ internal sealed class PinKeeper : IAsyncDisposable
         var size = await _exchange.SizeAsync(root, cancellationToken).ConfigureAwait(false);
         var old = await _book.AddAsync(root, size, replicas, rights, _exchange.Rank(root).Length, cancellationToken).ConfigureAwait(false);
 
-        // From here on the caller cannot cancel, because a pin without a holder would never be repaired.
+        // From here on the caller cannot cancel, because only holders repair a blob's copies. A pin that no node holds would stay that way.
         var (holders, failure) = await SpreadAsync(root, replicas, CancellationToken.None).ConfigureAwait(false);
         if (holders.Count == 0 && old is null)
         {

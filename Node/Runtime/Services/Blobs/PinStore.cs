@@ -13,10 +13,10 @@ namespace Wetware.Host.Services.Blobs;
 /// </summary>
 /// <param name="keys">A key for each pin.</param>
 /// <param name="version">
-/// A key that every change writes. Concurrent changes through different nodes conflict on it, so they cannot together exceed an account's
-/// share.
+/// Holds one key, which every change writes unless it deletes a pin. Concurrent changes through different nodes conflict on that key, so
+/// they cannot together exceed an account's share.
 /// </param>
-/// <param name="nodeBytes">This node's capacity for blobs. All nodes are assumed to have the same.</param>
+/// <param name="nodeBytes">This node's capacity for blobs, in bytes. All nodes are assumed to have the same.</param>
 internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nodeBytes)
 {
     // Serializes the changes on this node. Concurrent ones would only conflict and retry.
@@ -57,7 +57,10 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
     public Task<Pin?> RemoveAsync(Cid root, SessionRights rights, CancellationToken cancellationToken) =>
         ChangeAsync(root, rights, old => Task.FromResult(Unpin(old, rights)), cancellationToken);
 
-    /// <summary>Returns a pin, and whether it would outlast <see cref="RemoveAsync"/>. It fails like that method.</summary>
+    /// <summary>
+    /// Returns a pin, and whether the blob would stay pinned by other owners after <see cref="RemoveAsync"/>. It changes nothing, but fails
+    /// like that method.
+    /// </summary>
     public async Task<(Pin? Pin, bool Stays)> CheckRemoveAsync(Cid root, SessionRights rights)
     {
         var pin = await FindAsync(root).ConfigureAwait(false);
@@ -65,8 +68,8 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
     }
 
     /// <summary>
-    /// Returns two operations for a blob that is pinned as a program's module: one checks that the pin is unchanged, and one releases it.
-    /// Null if the blob has no such pin.
+    /// Returns two operations for a blob that is pinned as a program's module: one checks that the pin is unchanged, and one removes the
+    /// programs' account from its owners. Null if the blob has no such pin.
     /// </summary>
     public async Task<(QueueOperation Expect, QueueOperation Release)?> FindModuleAsync(Cid root)
     {
@@ -127,7 +130,7 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
                 var (key, entry) = (keys.Key(root.ToString()), await keys.GetAsync(root.ToString()).ConfigureAwait(false));
                 var old = entry is null ? null : Pin.Read(entry);
 
-                // A removal adds no data, so that it works on a full disk.
+                // The deletion of a pin does not write the version key: it must add no data, so that it works on a full disk.
                 QueueOperation[] write = await change(old).ConfigureAwait(false) is { Owners.Count: > 0 } pin
                     ?
                     [
@@ -137,7 +140,8 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
                     ]
                     : [QueueOperation.Delete(key)];
 
-                // The caller cannot cancel this, because a pin without a holder would never be repaired.
+                // The caller cannot cancel this. Otherwise the pin could be committed although no node is then asked to store the blob, and
+                // nothing would repair that.
                 if (
                     await keys.CommitAsync([QueueOperation.Expect(key, entry?.Revision ?? 0), .. write], CancellationToken.None)
                         .ConfigureAwait(false)

@@ -13,7 +13,8 @@ namespace Wetware.Host.Services.Machines;
 
 /// <summary>
 /// Carries out an operator's changes of application state machines, such as an upgrade or a removal. Each is decided by one transaction in
-/// the directory, and <see cref="MachinePlacement"/> completes it, so a caller that dies leaves nothing half done. Safe for concurrent use.
+/// the replicated directory of machines, and <see cref="MachinePlacement"/> completes it, so a caller that dies leaves nothing half done.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class MachineAdmin(
     MachineDirectory machines,

@@ -18,7 +18,8 @@ namespace Wetware.Host.Services.Machines;
 internal sealed class MachineChecks : IDisposable
 {
     /// <summary>
-    /// Milliseconds from a change to its checkpoint. Followers wait twice as long, in case the leader's machine has stopped.
+    /// Milliseconds from a change of the machine's results until the leader proposes a checkpoint. Followers wait twice as long, in case
+    /// the leader's machine has stopped.
     /// </summary>
     private const long CheckpointMilliseconds = 2_000;
 
@@ -47,8 +48,9 @@ internal sealed class MachineChecks : IDisposable
     private LogIndex _reported;
     private long? _trialAt;
 
-    // Below cluster level 4 (the version of the replicated behaviour that adds checksums), the number of digests still to take: one of the
-    // latest state, and one for the entry that compares it.
+    // Below cluster level 4 (the version of the replicated behaviour that adds checksums), the replicas compare digests (hashes of the
+    // whole state) instead. This counts the comparison entries that are still due after a change: the first makes each replica take a
+    // digest of the latest state, and the second compares those digests.
     private int _digestsLeft;
 
     public MachineChecks(RaftLoop loop, GroupReplica replica, MachineSlot slot, OtherReplicas others, ILogger logger)
@@ -125,7 +127,8 @@ internal sealed class MachineChecks : IDisposable
             await retry.DelayAsync(stop).ConfigureAwait(false);
             if (Abstains(runner) && runner.Latest is var now && now.Checkpoint > outcome.Index && now.Decided < outcome.Index)
             {
-                // The other voter's checkpoint has replaced this one, and waits for two reports. So propose a new one.
+                // The group has two voters, and the other one has proposed a later checkpoint, which replaces this one. That checkpoint
+                // needs the checksums of both voters, but this replica reports none while it starts. So propose a new one.
                 await Task.Delay(s_interval, _loop.Time, stop).ConfigureAwait(false);
                 outcome = await ProposeAsync(NewCheckpoint(runner), stop).ConfigureAwait(false);
             }
@@ -271,8 +274,8 @@ internal sealed class MachineChecks : IDisposable
     }
 
     /// <summary>
-    /// Whether this replica's results are left out of the vote. Two voters that differ have no majority, so the one that is
-    /// starting is measured against the other.
+    /// Whether this replica reports no checksum at checkpoints. If a group has only two voters and their checksums differ, neither has a
+    /// majority. So a voter that is still in its start checks abstains, and the other voter's checksum counts as the right one.
     /// </summary>
     private bool Abstains(MachineRunner runner) =>
         !runner.IsChecked && Group.Topology is { Voters.Length: 2 } status && status.Voters.Contains(status.Node);

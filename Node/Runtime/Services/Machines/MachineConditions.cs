@@ -21,7 +21,8 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
 
     private HealthCondition?[] ReadRunning(MachineRunner runner)
     {
-        // Read IsChecked first: the checks raise their findings before they end, so none is missed.
+        // Read IsChecked first. The checks after a start record any fault before they set it, so if it is true, the reads below see that
+        // fault.
         var isChecked = runner.IsChecked;
         var progress = runner.Latest;
         return

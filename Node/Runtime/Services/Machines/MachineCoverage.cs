@@ -4,7 +4,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>
-/// Reports application state machines that too few nodes can run, from this node's copy of their directory. Safe for concurrent use.
+/// Reports application state machines that too few nodes can run, based on this node's copy of the directory that lists the machines and
+/// the nodes that have registered each. Safe for concurrent use.
 /// </summary>
 internal sealed class MachineCoverage(MachineDirectory directory, RaftGroup first)
 {

@@ -27,7 +27,10 @@ internal sealed class MachineDirectory(ReservedKeys keys)
 
     public async Task<List<MachineHost>> ListHostsAsync() => (await keys.ListAsync(Hosts).ConfigureAwait(false)).ConvertAll(HostOf);
 
-    /// <summary>For the group of each machine, the members that can have a replica.</summary>
+    /// <summary>
+    /// For the group of each machine, the members that can have a replica: those that have registered the machine at its recorded version
+    /// or a higher one.
+    /// </summary>
     public async Task<Dictionary<GroupId, IReadOnlySet<NodeId>>> FindEligibleAsync()
     {
         var records = await ListAsync().ConfigureAwait(false);
@@ -39,7 +42,9 @@ internal sealed class MachineDirectory(ReservedKeys keys)
         );
     }
 
-    /// <summary>The entries that still must be appended to the logs of groups, to complete a rename or a removal.</summary>
+    /// <summary>
+    /// The log entries that still must be appended to the machines' groups, to complete an operator's change such as a rename or a removal.
+    /// </summary>
     public async Task<List<(GroupId Group, KeyEntry Entry)>> ListPendingAsync() =>
         (await keys.ListAsync(Pending).ConfigureAwait(false)).ConvertAll(static key =>
             (new GroupId((ulong)Number(key.Key[Pending.Length..])), key)
@@ -49,16 +54,20 @@ internal sealed class MachineDirectory(ReservedKeys keys)
     public Task EndPendingAsync(KeyEntry entry, CancellationToken stop) =>
         keys.CommitAsync([QueueOperation.Expect(keys.Key(entry.Key), entry.Revision), QueueOperation.Delete(keys.Key(entry.Key))], stop);
 
-    /// <summary>The operations that store an entry, unless it has changed since it was read.</summary>
+    /// <summary>The operations that store a machine's record, unless it has changed since it was read.</summary>
     public QueueOperation[] Put(MachineRecord record) => [Expect(record), Store(record)];
 
-    /// <summary>Replaces or deletes an entry, and records the log entry that must still be appended to the machine's group.</summary>
-    /// <param name="before">The entry as it was read.</param>
-    /// <param name="after">Its successor; null for none.</param>
+    /// <summary>
+    /// Replaces or deletes a machine's record, and stores the log entry that must still be appended to the machine's group.
+    /// </summary>
+    /// <param name="before">The record as it was read.</param>
+    /// <param name="after">The new record; null to delete the machine.</param>
     /// <param name="logEntry">The log entry that tells the replicas of the change.</param>
     /// <param name="revision">The revision of <see cref="GroupDirectory.Version"/> before the hosts were read.</param>
     /// <param name="stop">Ends the wait.</param>
-    /// <returns>False if something has changed since, or the last change has not reached the log yet.</returns>
+    /// <returns>
+    /// False if the record or that revision has changed since it was read, or if the log entry of the previous change is still pending.
+    /// </returns>
     public Task<bool> ReplaceAsync(MachineRecord before, MachineRecord? after, byte[] logEntry, ulong revision, CancellationToken stop)
     {
         var pending = keys.Key(Pending + before.Group);
@@ -76,10 +85,12 @@ internal sealed class MachineDirectory(ReservedKeys keys)
         );
     }
 
-    /// <summary>Stores an entry, unless it has changed since it was read.</summary>
+    /// <summary>Stores a machine's record, unless it has changed since it was read.</summary>
     public Task WriteAsync(MachineRecord record, CancellationToken stop) => keys.CommitAsync(Put(record), stop);
 
-    /// <summary>Adds and removes hosts, and wakes the placement.</summary>
+    /// <summary>
+    /// Adds and removes hosts. It also writes the version key of the group directory, which wakes the job that places replicas on members.
+    /// </summary>
     public async Task ChangeHostsAsync(IEnumerable<MachineHost> added, IEnumerable<MachineHost> removed, CancellationToken stop)
     {
         var changes = added

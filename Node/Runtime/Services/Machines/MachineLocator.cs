@@ -10,9 +10,9 @@ namespace Wetware.Host.Services.Machines;
 /// <summary>
 /// Finds the Raft group of each application state machine, and asks its replicas for their status. Safe for concurrent use.
 /// </summary>
-/// <param name="registered">The machines of this node.</param>
-/// <param name="machines">The directory, read linearizably.</param>
-/// <param name="local">The directory, read from this node's possibly stale replica.</param>
+/// <param name="registered">The machines that this node has registered.</param>
+/// <param name="machines">The directory of the cluster's machines, read linearizably.</param>
+/// <param name="local">The same directory, read from this node's possibly stale replica.</param>
 /// <param name="groups">The planned members of the groups.</param>
 /// <param name="router">Reaches the groups.</param>
 /// <param name="peers">Asks their replicas.</param>
@@ -30,7 +30,9 @@ internal sealed class MachineLocator(
 
     public bool IsRegisteredHere(string name) => registered.Any(machine => machine.Name == name);
 
-    /// <summary>Called when the directory has changed, because a name may have been removed.</summary>
+    /// <summary>
+    /// Clears the cache of groups by machine name. Called when the directory has changed, because a name may have been removed.
+    /// </summary>
     public void Forget() => _known = new(StringComparer.Ordinal);
 
     /// <summary>Whether this node has applied at least a given cluster level (version of the replicated behaviour).</summary>
@@ -44,7 +46,8 @@ internal sealed class MachineLocator(
             return;
         }
 
-        // Read the level on the Raft loop, because the cached status may be older than the linearizable read.
+        // The linearizable read brings this node's replica up to date. Then read the level on the Raft loop, because the status that
+        // HasLevel reads may still lag behind.
         await groups.ReadAsync().ConfigureAwait(false);
         if (await router.FirstQueues().LevelAsync().ConfigureAwait(false) < level)
         {
@@ -52,7 +55,7 @@ internal sealed class MachineLocator(
         }
     }
 
-    /// <summary>The group of a machine; null if it has not started yet.</summary>
+    /// <summary>The group of a machine; null if the machine is registered, but has not started yet.</summary>
     /// <exception cref="WetwareException">There is no such machine, or group 1 has no quorum.</exception>
     public ValueTask<GroupId?> FindAsync(string name) => _known.TryGetValue(name, out var group) ? new(group) : LookUpAsync(name);
 

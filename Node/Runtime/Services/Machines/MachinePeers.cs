@@ -11,8 +11,8 @@ namespace Wetware.Host.Services.Machines;
 internal sealed class MachinePeers(GroupRouter router)
 {
     /// <summary>
-    /// The status of a machine's voters, and of its running spares (standby learners). Stopped spares are omitted, because a surge
-    /// deployment leaves them behind.
+    /// The status of a machine's voters, and of its running spares (standby learners). Stopped spares are omitted, because they are normal
+    /// after a deployment that starts new nodes before it stops the old ones.
     /// </summary>
     public async Task<MachineReplicaInfo[]> DescribeAsync(GroupPlace place, CancellationToken stop) =>
         Array.FindAll(await DescribeAsync(place.Id, place.Holders.Union(place.Spares), stop).ConfigureAwait(false), replica =>

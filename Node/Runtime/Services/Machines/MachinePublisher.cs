@@ -12,8 +12,9 @@ namespace Wetware.Host.Services.Machines;
 
 /// <summary>
 /// Moves the messages that application state machines have published into the outboxes of their Raft groups: the internal queues that
-/// deliver messages to other groups. A key in the group, the cursor, has the number of the next message. One transaction compares it,
-/// publishes and advances it, so each message moves once, however many replicas try. Safe for concurrent use.
+/// deliver messages to other groups. A key in the group, the cursor, has the number of the next message to move. One transaction checks
+/// that the cursor is unchanged, publishes the messages and advances the cursor. So each message moves once, however many replicas try.
+/// Safe for concurrent use.
 /// </summary>
 /// <param name="groups">The groups.</param>
 /// <param name="commands">Carries out transactions across groups.</param>

@@ -27,7 +27,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
 
     private string Subject => $"the replica on member {replica.Group.Topology.Node}";
 
-    /// <summary>Whether a state can answer calls without delay.</summary>
+    /// <summary>Whether a replica of a machine runs and keeps up with its work, so that it can answer calls without delay.</summary>
     public static bool IsResponsive(IMachineState? state) =>
         state is MachineRunner { Fault: null, IsLoaded: true, IsBacklogged: false, Liveness: MachineLiveness.Current };
 
@@ -123,7 +123,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
                 : null;
         if (runner.Validator is not null && !Thread.CurrentThread.IsThreadPoolThread)
         {
-            // The code of the application must not hold up a thread that reads connections.
+            // Move to the thread pool: the validator is the application's code, and must not hold up a thread that reads connections.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
 
@@ -167,8 +167,8 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
     }
 
     /// <summary>
-    /// Proposes a command. It continues inline on the Raft loop, which saves a change of threads. The reply comes from the machine's
-    /// thread.
+    /// Proposes a command. After the proposal, this method continues inline on the Raft loop, which saves a change of threads. The
+    /// command's reply reaches the waiter separately, from the machine's thread.
     /// </summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask ProposeAsync(ReplyWaiter waiter, GroupRequest request, CancellationToken stop)
@@ -197,7 +197,8 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         var job = QueryJob.Rent(request.Bytes.Span[MachineRequest.Bytes..], recipient);
         try
         {
-            // Time out a little earlier than a member that has forwarded the query, so that it gets this node's reason.
+            // Time out a little earlier than a member that has forwarded the query, so that this node's reason for the failure still
+            // reaches that member.
             using var deadline = new Deadline(0.9 * replica.Timeout, replica.Loop.Time, stop);
             using var giveUp = _abandonQuery.Register(job, deadline.Token);
             PostAsync(runner, job, isLinear: request.Kind == RequestKind.Query).Forget();
@@ -208,7 +209,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
 
             stop.ThrowIfCancellationRequested();
 
-            // Reject a query that hangs instead of dropping it: a retry would hang the next replica too.
+            // If the query itself hangs, reject it, which is final. A dropped query would be retried, and would hang the next replica too.
             return job.HasStarted && runner.Liveness >= MachineLiveness.Stalled
                 ? Outcome.Committed(LogIndex.Zero, (byte[])[(byte)MachineStatus.Rejected, .. "it has not returned in time"u8])
                 : Outcome.Dropped(
@@ -228,8 +229,8 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         {
             if (isLinear)
             {
-                // A linearizable read barrier: afterwards, the Raft loop has passed all entries up to the read index to this runner, or
-                // has ended it.
+                // A linearizable read barrier: afterwards, the Raft loop has passed all entries up to the read index to this runner, or has
+                // ended the runner.
                 await replica.ReadAsync(static () => { }, Resumption.Inline).ConfigureAwait(false);
             }
             else

@@ -75,7 +75,8 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
             Slot.State is { } state && !(MachineReplica.IsResponsive(state) && state is MachineRunner { IsTrusted: true });
 
         /// <summary>
-        /// Whether a request asks about this replica itself. A learner answers those too, because it also has a state and a build.
+        /// Whether a request asks about this replica itself: for its status, or whether its build can read some commands. A learner answers
+        /// such requests too, instead of leaving them to a voter.
         /// </summary>
         public bool IsAboutReplica(in GroupRequest request) =>
             MachineRequest.Read(request.Bytes.Span).Kind is MachineRequestKind.Status or MachineRequestKind.Validate;

@@ -29,7 +29,7 @@ internal sealed class MachineServer(
 {
     private readonly CommandLimiter _limiter = commandBudget.NewLimiter();
 
-    // The name in the last call, so that the next one needs no string of its own.
+    // The machine name of the last call. A call with the same name reuses this string instead of allocating one.
     private string _lastName = "";
 
     /// <summary>Returns whether an account shares the key namespace <see cref="IdempotencyKeys.Anonymous"/> with other accounts.</summary>
@@ -84,8 +84,8 @@ internal sealed class MachineServer(
     }
 
     /// <summary>
-    /// Gives each command with an idempotency key the alias that the key has over HTTP, so that a retry over either protocol is
-    /// deduplicated. Commands that came over HTTP already use that form.
+    /// Gives each command with an idempotency key an alias: the key hashed with the account, which is the form that the HTTP API uses. So a
+    /// retry is deduplicated whether it comes over RPC or over HTTP. Commands that came over HTTP already use that form.
     /// </summary>
     private ReadOnlyMemory<byte> AddAliases(ReadOnlyMemory<byte> request)
     {

@@ -18,7 +18,10 @@ internal sealed class MachineUpkeep : IDisposable
     /// <summary>Milliseconds for which a follower leaves timers and messages to the leader.</summary>
     private const long GraceMilliseconds = 2_000;
 
-    /// <summary>The longest wait while something is due, in milliseconds. The leader and the clock can change meanwhile.</summary>
+    /// <summary>
+    /// The longest time between two checks while a timer is set or the machine is down, in milliseconds. It is short, because the leader
+    /// and the group's clock can change meanwhile.
+    /// </summary>
     private const long WaitMillisecondsMax = 1_000;
 
     /// <summary>
@@ -71,7 +74,10 @@ internal sealed class MachineUpkeep : IDisposable
         _seen = (now.NextDue, now.Applied.Value);
     }
 
-    /// <summary>Fires the timers up to a time, and returns whether all have fired.</summary>
+    /// <summary>
+    /// Proposes a tick, which fires the due timers. Returns whether all timers up to a time (in milliseconds on the group's clock) have
+    /// fired, and true if the machine does not run here.
+    /// </summary>
     public async Task<bool> FireTimersAsync(ulong time, CancellationToken stop)
     {
         if (_slot.State is not MachineRunner runner || IsDown(runner))
@@ -102,7 +108,8 @@ internal sealed class MachineUpkeep : IDisposable
         var state = _slot.State;
         var isLeader = Group.Status.IsLeader;
         var isDown = IsDown(state);
-        // A leader with a backlog answers no proposals, so it transfers the leadership without waiting for the next attempt.
+        // Transfers are normally TransferMilliseconds apart. A leader whose machine also has a backlog answers no proposals, so it
+        // transfers the leadership at once.
         if (isDown && isLeader && (_loop.Now >= _transferAt || state is MachineRunner { IsBacklogged: true }))
         {
             // Hand over the leadership: with this leader's machine stopped, a new member would have to apply all entries since the stop.
@@ -137,8 +144,8 @@ internal sealed class MachineUpkeep : IDisposable
             return false;
         }
 
-        // A replica that is down, or has not passed its start checks, publishes nothing, because its messages may be wrong. An untrusted
-        // replica publishes only if no other voter is sound.
+        // A replica that is down, or has not finished its start checks, publishes nothing, because its messages may be wrong. An untrusted
+        // replica, whose results differ from those of the majority, publishes only if no other voter is healthy.
         if (IsDown(runner) || !runner.IsChecked || (!runner.IsTrusted && await _others.HasSoundVoterAsync().ConfigureAwait(false)))
         {
             return true;

@@ -17,7 +17,8 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
     private const long RefreshMilliseconds = 500;
 
     /// <summary>
-    /// The age in milliseconds at which callers wait for fresh states. It is longer than the timeout for a frozen member.
+    /// The age in milliseconds at which the cached states expire, so that callers wait for fresh ones. It is longer than the timeout of a
+    /// request to a frozen member, so that such a member does not make callers wait.
     /// </summary>
     private const long ExpiryMilliseconds = 4_000;
 
@@ -25,7 +26,8 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
     private (MachineReplicaInfo[] States, long At)? _known;
     private Task<MachineReplicaInfo[]>? _reading;
 
-    // True until this replica has seen that no other build runs. A replica that starts later asks this one in turn.
+    // Whether another replica may run a different build of the same version. It is true until a comparison finds none. A replica that
+    // starts later with another build makes its own comparison, and then has this replica validate its commands.
     private volatile bool _mayDiffer = true;
 
     /// <summary>Whether another voter can answer calls in place of this replica.</summary>
@@ -34,7 +36,10 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
             (other.IsSound || other.Condition == ConditionKind.MachineSaveFailed) && group.Topology.Voters.Contains(other.Node)
         );
 
-    /// <summary>Whether another replica may run an older build. An application can forget to raise its version.</summary>
+    /// <summary>
+    /// Whether another replica may run an older build. That is possible even at the same version, because a developer can forget to raise
+    /// it.
+    /// </summary>
     public bool MayBeOlder(MachineRunner own) => _mayDiffer || own.Registration.Version > own.Latest.Version;
 
     /// <summary>Returns the replicas that run a lower version, or another build of the same one; the lowest first.</summary>

@@ -13,8 +13,13 @@ internal sealed class VersionSwitch(MachineDirectory machines, GroupDirectory gr
     public static int Common(GroupPlace place, List<MachineHost> hosts) =>
         place.Holders.Min(node => hosts.Find(host => host.Node == node)?.Version ?? 0);
 
-    /// <summary>Records a version, which keeps older builds out, unless a replica blocks the switch or the directory has changed.</summary>
-    /// <returns>The blocking replicas: those that are unsound or have a lower version. A stopped standby learner does not block.</returns>
+    /// <summary>
+    /// Stores the new version in the machine's record, after which nodes with an older version get no replica. Does nothing if a replica
+    /// blocks the switch, or if the record or the group's members have changed since they were read.
+    /// </summary>
+    /// <returns>
+    /// The blocking replicas: those that are unhealthy or have a lower version. A stopped standby learner does not block.
+    /// </returns>
     public async Task<MachineReplicaInfo[]> TryRecordAsync(MachineRecord record, GroupPlace place, int version, CancellationToken stop)
     {
         var blocking = Array.FindAll(await peers.DescribeAsync(place, stop).ConfigureAwait(false), one =>
@@ -22,7 +27,7 @@ internal sealed class VersionSwitch(MachineDirectory machines, GroupDirectory gr
         );
         if (blocking.Length == 0)
         {
-            // Write the group's entry too, so that the write fails if a member was added since the comparison.
+            // Write the group's planned members too, so that the write fails if a member was added since the replicas were asked.
             await groups.WriteAsync([place], machines.Put(record with { Version = version }), stop).ConfigureAwait(false);
         }
 

@@ -38,7 +38,7 @@ internal static class CommandEffects
 
     /// <summary>
     /// Classifies a transaction. Changing a crawl's small status adds no data. Ending a crawl and removing its keys count as
-    /// clearing, so that they pass even when acks are refused.
+    /// clearing, so that they are accepted even when the disk is too full for acks.
     /// </summary>
     private static SpaceEffect OfTransaction(Wire.Command.Reader transaction)
     {
@@ -72,8 +72,8 @@ internal static class CommandEffects
     }
 
     /// <summary>
-    /// Whether a put must be accepted even on a full disk. This applies to the keys with which groups are moved and backed up, and the
-    /// position of an existing reader, which must advance so that its messages can be removed.
+    /// Whether a put must be accepted even on a full disk. This applies to the keys with which groups are moved and backed up, and to the
+    /// position of an existing queue reader, which must advance so that the messages it has read can be removed.
     /// </summary>
     private static bool IsBookkeeping(Wire.Operation.Put.Reader put, Wire.Command.Reader transaction)
     {

@@ -68,8 +68,8 @@ internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, Acc
     }
 
     /// <summary>
-    /// Looks for the record in the groups that the queue was in before splits, because records do not move with a queue. No new
-    /// attempt can succeed there, so a read is enough.
+    /// Looks for the record in the groups that the queue was in before splits moved it, because records do not move with a queue. The queue
+    /// has left those groups, so no new attempt can succeed there, and a read is enough.
     /// </summary>
     private async Task<Outcome?> FindBeforeSplitsAsync(GroupId group, Idempotency key, CancellationToken stop)
     {
@@ -91,7 +91,10 @@ internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, Acc
         }
     }
 
-    /// <summary>Returns null if a group has no record.</summary>
+    /// <summary>
+    /// Reads the record of a key in one group, and returns it as the reply to a repeated command. Null if there is no record, or the
+    /// command replaces it.
+    /// </summary>
     private async Task<Outcome?> FindAsync(GroupId group, Idempotency key, CancellationToken stop)
     {
         try

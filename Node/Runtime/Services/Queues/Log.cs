@@ -3,7 +3,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>The log messages of the queues. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages of the queues. Event ids are unique across the runtime and its modules.</summary>
 internal static partial class Log
 {
     [LoggerMessage(

@@ -18,7 +18,7 @@ namespace Wetware.Host.Services.Queues;
 /// </summary>
 /// <param name="keys">The keys of the directory.</param>
 /// <param name="queues">The groups.</param>
-/// <param name="led">Returns the other groups that have a leader and accept new queues.</param>
+/// <param name="led">Returns the groups, other than the first, that have a leader and accept new queues.</param>
 internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Func<Task<List<GroupId>>> led)
 {
     /// <summary>
@@ -54,13 +54,13 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
 
     /// <summary>Creates a queue, unless it exists somewhere.</summary>
     /// <param name="create">The command.</param>
-    /// <param name="wanted">Its group; null for any.</param>
+    /// <param name="wanted">The group for a new queue; null to let the directory choose.</param>
     /// <param name="tryClaim">
     /// Commits the transaction that claims the name for the wanted group. If it is null or returns false, the directory commits that
     /// transaction itself.
     /// </param>
     /// <param name="stop">Stops waiting.</param>
-    /// <returns>Its group, and the reply of that group.</returns>
+    /// <returns>The group of the queue, and the reply of that group.</returns>
     /// <exception cref="WetwareException">The group does not exist, cannot take the queue, or has not answered for long.</exception>
     public async Task<(GroupId Group, ReadOnlyMemory<byte> Reply)> CreateAsync(
         CheckedCommand create,
@@ -115,7 +115,9 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
     public Task<GroupId> ChooseAsync(string name, string deadLetters, CancellationToken stop) =>
         ChooseAsync(new(default) { Opened = name, DeadLetters = deadLetters }, wanted: null, [], stop);
 
-    /// <summary>The group of a queue; null if there is no such queue. Removes the key of a deleted one.</summary>
+    /// <summary>
+    /// The group of a queue; null if there is no such queue. If the queue was deleted, this also removes its directory key.
+    /// </summary>
     public async Task<GroupId?> FindAsync(string name, CancellationToken stop)
     {
         var isFirst = await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
@@ -123,7 +125,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         {
             var id = QueueIdCodec.Decode(entry.Value.Span);
             var key = keys.Key(entry.Key);
-            // Check the first group again: its queue may have been deleted, and the name reused in another group, since the first check.
+            // Check the first group again: the queue there may have been deleted, and the name reused in another group, since the first
+            // check.
             isFirst = isFirst && await ExistsAsync(QueueQuery.Find(name), stop).ConfigureAwait(false);
             if (!isFirst && await ExistsAsync(QueueQuery.Stats(id), stop).ConfigureAwait(false))
             {
@@ -170,7 +173,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
             return;
         }
 
-        // Follow moves before and after the check: a split records a move before it deletes the queue in its former group.
+        // A split may be moving the queue to another group, so follow its recorded moves before and after the check. A split records a move
+        // before it deletes the queue in its former group, so a queue that is missing and has no move was really deleted.
         var now = await QueueMove.FollowAsync(queues, queue, isStale: false, stop).ConfigureAwait(false);
         if (
             await FindStaleAsync(name, stop).ConfigureAwait(false) != now
@@ -182,7 +186,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         }
     }
 
-    /// <summary>Checks a command that creates a queue with a dead-letter queue in the first group.</summary>
+    /// <summary>Checks a command for the first group that opens or creates a queue with a dead-letter queue.</summary>
     /// <exception cref="WetwareException">It would create a queue whose dead-letter queue is in another group.</exception>
     public async Task RequireDeadLettersInFirstAsync(CheckedCommand create, CancellationToken stop)
     {
@@ -239,7 +243,7 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
             throw new WetwareException(FailureReason.Unavailable, "a split is moving the queue for its dead letters; see 'ww group ls'");
         }
 
-        // A queue for dead letters that does not exist yet will be in the first group.
+        // If the dead-letter queue does not exist yet, assume that it will be created in the first group.
         var isMissing = create.DeadLetters.Length > 0 && !all.Exists(queue => queue.Name == create.DeadLetters);
         if (
             create.DeadLetters == create.Opened
@@ -273,7 +277,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
         var split = await SplitPlan.ReadAsync(queues, stop).ConfigureAwait(false);
         var all = await ListAllAsync(stop).ConfigureAwait(false);
         wanted = BesideDeadLetters(create, wanted, all, split);
-        // Avoid the target of a split: the moving queues keep their numbers, so that group must not give them to new queues.
+        // Avoid the group into which a split is moving queues. Those queues keep their numbers, so the group must not give the same numbers
+        // to new queues.
         var filling = split?.Target;
         if (wanted is not null && wanted == filling)
         {

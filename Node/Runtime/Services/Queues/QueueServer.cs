@@ -47,7 +47,8 @@ internal sealed class QueueServer(
     private const int QueryBytesMax = 64 << 10;
 
     /// <summary>
-    /// For each group, completes when its last transaction across groups has been sent. The next one must not overtake it.
+    /// For each group, completes when this session's last transaction from that group to other groups has been sent. The next one must not
+    /// overtake it.
     /// </summary>
     private readonly ConcurrentDictionary<GroupId, StrongBox<Task>> _lastAcross = new(concurrencyLevel: 1, capacity: 1);
 
@@ -199,8 +200,8 @@ internal sealed class QueueServer(
         await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
         if (request.WaitMilliseconds > 0)
         {
-            // A replica before release 0.4.0 replies with nothing, instead of the query with its start moved to the first relevant
-            // revision.
+            // A replica before release 0.4.0 replies to the wait with nothing, so the original query is kept. A later one replies with a
+            // narrowed query, which starts at the first revision that can match.
             var narrowed = (await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false)).Reply;
             request = narrowed.IsEmpty ? request : request with { Bytes = narrowed };
         }

@@ -17,8 +17,8 @@ internal static class RecentGroups
     private static ReadOnlySpan<byte> Tombstones => "ww/groups/left/"u8;
 
     /// <summary>
-    /// Records that a queue has left a group. The tombstone lives twice as long as idempotency records by default, because each
-    /// group has its own clock.
+    /// Records that a queue has left a group. The tombstone lives for twice the default lifetime of idempotency records. That leaves a
+    /// margin, because each group has its own clock.
     /// </summary>
     public static QueueOperation Tombstone(string name, QueueId former) =>
         QueueOperation.Put(

@@ -17,7 +17,7 @@ public sealed class ReservedKeys
     private readonly IQueueCommands _commands;
     private readonly Func<ReadOnlyMemory<byte>, Task<byte[]>> _read;
 
-    /// <param name="service">Its name, with which the keys start.</param>
+    /// <param name="service">The name of the service, which is part of the prefix of its keys.</param>
     /// <param name="commands">Carries out commands, exactly once each.</param>
     /// <param name="read">Answers a query.</param>
     internal ReservedKeys(string service, IQueueCommands commands, Func<ReadOnlyMemory<byte>, Task<byte[]>> read)

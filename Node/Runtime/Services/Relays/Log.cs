@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Services.Relays;
 
-/// <summary>The log messages of relays. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages of relays. Event ids are unique across the runtime and its modules.</summary>
 internal static partial class Log
 {
     [LoggerMessage(395, LogLevel.Information, "others can connect to this node through the relay {Relay}")]

@@ -66,7 +66,8 @@ internal sealed class RelayBudget(TimeProvider clock, int accountCircuitsMax)
     {
         using var permit = await _line.AcquireAsync(1, cancellationToken).ConfigureAwait(false);
 
-        // The wait at the head of the line is not cancelled, so a cancelled sender leaves at most one piece of debt in the rate limit.
+        // Only one caller at a time waits for the rate limit, and this wait is not cancelled. So a cancelled sender is charged for at most
+        // one piece of data that it never sends.
         await _bytes.WaitAsync(bytes, CancellationToken.None).ConfigureAwait(false);
     }
 

@@ -5,8 +5,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Relays;
 
 /// <summary>
-/// A relayed connection. Received bytes are written to the peer, and the peer's bytes are sent back. Each direction has one part
-/// in memory, and waits until it has been accepted. Ends when either side ends.
+/// A relayed connection. The client's bytes are written to the peer, and the peer's bytes are sent back to the client. Each direction holds
+/// one piece of data in memory, and waits until the receiver has accepted it. Ends when either side ends.
 /// </summary>
 internal sealed class RelayedCircuit(Stream peer, Relay.Bytes.Client back, RelayBudget budget, PeerId account)
     : Relay.Bytes.IServer,

@@ -9,11 +9,12 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Relays;
 
 /// <summary>
-/// Keeps a reservation at each relay that this node advertises. The capability that it gives the relay is a relay service too,
-/// which leads only to this node's listeners. So a connection through it is accepted like any other.
+/// Keeps a reservation at each relay in this node's advertised addresses. A reservation lets the relay reach this node over the connection
+/// that this node has opened. The capability that this node gives the relay is a relay service too, which leads only to this node's
+/// listeners. So a connection through it is accepted like any other.
 /// </summary>
 /// <param name="self">This node.</param>
-/// <param name="bound">Returns the addresses on which it listens.</param>
+/// <param name="bound">Returns the addresses on which this node listens.</param>
 /// <param name="pool">The connections to other nodes.</param>
 /// <param name="timeout">The time for one attempt.</param>
 /// <param name="logger">Logs lost and renewed reservations.</param>
@@ -31,7 +32,8 @@ internal sealed class ReservationKeeper(PeerId self, Func<IEnumerable<Multiaddr>
     private async Task KeepAsync(Multiaddr relay, CancellationToken stop)
     {
         var failures = new LogThrottle(linesAtOnce: 1, secondsEach: 60, pool.Time);
-        // Allow the relay's account all circuits: it connects on behalf of all its clients, and limits each of them itself.
+        // Let the relay's account use all slots for relayed connections: the relay connects on behalf of all its clients, and limits each
+        // of them itself.
         var doors = new RelayService(
             peer => peer == self ? [.. bound()] : [],
             timeout,

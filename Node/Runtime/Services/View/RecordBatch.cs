@@ -5,7 +5,8 @@ namespace Wetware.Host.Services.View;
 
 /// <summary>
 /// Decides how many records are in one streaming call. The first call contains one record, so that it arrives quickly. Each further call
-/// contains twice as many, so that a long result needs few calls. The limit in bytes is enough to keep the stream busy.
+/// contains twice as many, so that a long result needs few calls. A call also ends at <c>BytesMax</c>, which is enough to keep the stream
+/// busy.
 /// </summary>
 internal struct RecordBatch()
 {
@@ -16,8 +17,8 @@ internal struct RecordBatch()
     private int _bytes;
 
     /// <summary>
-    /// The records of the next call. The array grows with the batches, because a peer can have many waiting readers, which should each hold
-    /// little memory.
+    /// The records of the next call. The array grows with the batches, because many queries can be waiting for slow clients, and each
+    /// should hold little memory.
     /// </summary>
     public PeerRecord[] Records { get; private set; } = new PeerRecord[1];
 

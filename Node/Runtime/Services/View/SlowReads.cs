@@ -6,7 +6,7 @@ namespace Wetware.Host.Services.View;
 /// The routing-table queries that wait for a slow client to read their results. Each keeps an old state of the table in memory. At
 /// the limit, the query that has waited longest fails, so that slow clients cannot lock out others. Safe for concurrent use.
 /// </summary>
-/// <param name="max">The number of readers that can wait.</param>
+/// <param name="max">The maximum number of queries that can wait.</param>
 internal sealed class SlowReads(int max)
 {
     private readonly Lock _gate = new();
@@ -15,7 +15,7 @@ internal sealed class SlowReads(int max)
     /// <summary>Waits until the stream has room.</summary>
     /// <param name="room">Completes when there is room.</param>
     /// <param name="cancellationToken">Ends the wait even if the receiver hangs.</param>
-    /// <exception cref="RpcException">Too many others wait, and this reader has waited the longest.</exception>
+    /// <exception cref="RpcException">Too many others wait, and this query has waited the longest.</exception>
     public async ValueTask WaitAsync(ValueTask room, CancellationToken cancellationToken)
     {
         if (room.IsCompletedSuccessfully)

@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.View;
 
 /// <summary>Answers queries of this node's routing table, and streams the results.</summary>
 /// <param name="table">The table.</param>
-/// <param name="slow">The readers that wait for their receivers.</param>
+/// <param name="slow">The node's queries that wait for slow clients to read their results.</param>
 /// <param name="isReverse">Whether results are in descending order.</param>
 /// <param name="ended">Ends the queries that follow changes.</param>
 internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse = false, CancellationToken ended = default)
@@ -81,7 +81,7 @@ internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse
         batch = default;
         records = default;
 
-        // The return tells the client that the result is complete.
+        // Return only after the client has taken all records, because the return tells it that the result is complete.
         await handler.Capability.WhenStreamIdleAsync().WaitAsync(call.Cancellation).ConfigureAwait(false);
     }
 

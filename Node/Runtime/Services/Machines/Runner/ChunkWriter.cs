@@ -17,7 +17,7 @@ internal sealed class ChunkWriter(IBufferWriter<byte>? output, Action<ReadOnlySp
     private long _length;
     private bool _hasEnded;
 
-    /// <summary>Whether the output has thrown, so that an exception is not the fault of the application.</summary>
+    /// <summary>Whether a write to the output has thrown. If so, a failed save is not the fault of the application's code.</summary>
     public bool HasOutputFailed { get; private set; }
 
     public override long Length => _length;

@@ -3,7 +3,8 @@ using Wetware.Core.Files;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// The stream from which an application's state machine loads its state. It behaves the same at a start and in a verification.
+/// The stream from which an application's state machine loads its state. It behaves the same whether the machine loads a snapshot at its
+/// start, or a second instance loads one to verify it.
 /// </summary>
 internal abstract class ChunkedStream() : SequentialStream(FileAccess.Read)
 {

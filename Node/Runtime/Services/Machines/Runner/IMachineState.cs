@@ -14,10 +14,12 @@ internal interface IMachineState : IDisposable
     /// </summary>
     bool CanCapture { get; }
 
-    /// <summary>The approximate size of its part of a snapshot. Safe for concurrent use.</summary>
+    /// <summary>The approximate size of the machine's part of its group's snapshot. Safe for concurrent use.</summary>
     long Bytes { get; }
 
-    /// <summary>The approximate memory that the node holds for it, without the application's own state. Safe for concurrent use.</summary>
+    /// <summary>
+    /// The approximate memory that the node holds for the machine, without the application's own state. Safe for concurrent use.
+    /// </summary>
     long BytesHeld { get; }
 
     void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry);

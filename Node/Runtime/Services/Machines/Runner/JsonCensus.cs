@@ -11,10 +11,10 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// usually turns into one.
 /// </summary>
 /// <remarks>
-/// A loss shows in both counts. After <c>{"total":7}</c>, <c>{"sum":0}</c> lacks a name and a value. <c>{"sum":7}</c> lacks only a name,
-/// so the property was renamed, and nothing is lost. <c>{"total":8}</c> lacks only a value, as after a timestamp that each Save renews. A
-/// default is lost if a new name has a value in its place: after <c>{"allowed":false}</c>, <c>{"isAllowed":true}</c> is a loss, and
-/// <c>{}</c> is none.
+/// A loss shows in both counts: by name and by content. Say the first snapshot is <c>{"total":7}</c>. A second one of <c>{"sum":0}</c>
+/// lacks a name and a value, so it is a loss. <c>{"sum":7}</c> lacks only a name, so the property was renamed, and nothing is lost.
+/// <c>{"total":8}</c> lacks only a value, as after a timestamp that each Save renews. A default is lost if a new name has a value in its
+/// place: after <c>{"allowed":false}</c>, <c>{"isAllowed":true}</c> is a loss, and <c>{}</c> is not.
 /// </remarks>
 internal sealed class JsonCensus
 {

@@ -4,7 +4,8 @@ namespace Wetware.Host.Services.Machines.Runner;
 internal static class Limits
 {
     /// <summary>
-    /// The maximum bytes of entries and queries that wait for a machine's thread. Further entries wait in the log, and calls are retried.
+    /// The maximum bytes of entries and queries that wait for a machine's thread. Further entries wait in the log, and further calls are
+    /// refused, so that their senders retry.
     /// </summary>
     public const long BacklogBytesMax = 8 << 20;
 
@@ -21,8 +22,8 @@ internal static class Limits
     public const int ChunkBytes = 256 << 10;
 
     /// <summary>
-    /// An early snapshot, such as a backup, carries the entries since the last saved state, so that a new build can replay them. Once it
-    /// carries more bytes than this, the next one saves the state instead.
+    /// A snapshot that is taken on demand, as for a backup, holds the last saved state and the entries since, so that a new build can
+    /// replay them. Once those entries exceed this many bytes, the next snapshot saves the current state instead.
     /// </summary>
     public const long CarriedBytesMax = 4 << 20;
 
@@ -32,7 +33,8 @@ internal static class Limits
     public const int VerifierBufferBytes = 16 << 20;
 
     /// <summary>
-    /// The assumed bytes of memory of a loaded state, for each byte of its snapshot. With less free memory, a snapshot is not verified.
+    /// The assumed bytes of memory of a loaded state, for each byte of its snapshot. A snapshot is verified by loading it into a second
+    /// instance, which is skipped if less memory than that is free.
     /// </summary>
     public const int LoadedBytesPerByte = 4;
 

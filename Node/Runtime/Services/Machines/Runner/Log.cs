@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
-/// <summary>The log messages of the state machines of applications. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages of the state machines of applications. Event ids are unique across the runtime and its modules.</summary>
 internal static partial class Log
 {
     [LoggerMessage(3250, LogLevel.Error, "{Reason}. The log keeps all its commands: correct the application, and start this node again")]

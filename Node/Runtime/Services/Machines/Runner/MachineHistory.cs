@@ -30,7 +30,7 @@ internal sealed class MachineHistory(RaftLoop loop, WriteAheadLog log, GroupId g
 
     /// <summary>Captures the machine up to an entry. Must be called on the Raft loop.</summary>
     /// <param name="first">The entry that has started the machine; zero if it was loaded from a snapshot.</param>
-    /// <param name="last">Its last entry; zero if there was none since that snapshot.</param>
+    /// <param name="last">The last entry for the machine; zero if there was none since it was loaded from a snapshot.</param>
     /// <param name="saved">Called with the size of the snapshot in bytes.</param>
     public IStateCapture Capture(LogIndex first, LogIndex last, Action<long> saved)
     {

@@ -34,7 +34,7 @@ internal sealed class MachineInbox
 
     public void Clear()
     {
-        // The memory for a backlog is released when the backlog is gone.
+        // Replace a buffer that a backlog has made much larger than this batch needed, so that its memory is freed.
         _entries = _entries.Capacity > Math.Max(1 << 20, 8 * _entries.WrittenCount) ? new() : _entries;
         _entries.ResetWrittenCount();
         Items.ForEach(static item => item.Job?.Release());

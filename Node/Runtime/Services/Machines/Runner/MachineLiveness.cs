@@ -5,10 +5,12 @@ internal enum MachineLiveness
 {
     Current,
 
-    /// <summary>Its oldest work has waited for long. New calls go to other replicas.</summary>
+    /// <summary>Its oldest work has waited for long. New requests go to other replicas.</summary>
     Lagging,
 
-    /// <summary>One call of the application's code takes long. The calls that wait behind it go to other replicas too.</summary>
+    /// <summary>
+    /// One call into the application's code takes long. New requests go to other replicas, and so do those that already wait here.
+    /// </summary>
     Stalled,
 
     /// <summary>A call of the application's code has neither returned nor written snapshot data for a long time.</summary>

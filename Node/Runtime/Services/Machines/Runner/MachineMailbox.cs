@@ -10,7 +10,7 @@ internal sealed class MachineMailbox : IDisposable
 {
     private const string StallReason = "the machine's code does not return on this replica";
 
-    // Guards all fields. The thread waits on it.
+    // Guards all fields. The machine's thread waits on it for work.
     private readonly object _gate = new();
     private readonly MachineWatchdog _watchdog = new();
     private readonly Func<(ulong Commands, long SavedBytes)?> _counters;
@@ -26,9 +26,9 @@ internal sealed class MachineMailbox : IDisposable
     private bool _isWatched;
 
     /// <param name="counters">Returns counters that show progress within one work item; null while the machine loads its state.</param>
-    /// <param name="worsened">Called at each tick at which the liveness has become worse.</param>
+    /// <param name="worsened">Called at each tick of the watchdog at which the liveness has become worse.</param>
     /// <param name="clock">The source of the ticks.</param>
-    /// <param name="guard">Runs the watchdog.</param>
+    /// <param name="guard">Creates the watchdog's timer, and catches the exceptions of its callback.</param>
     public MachineMailbox(
         Func<(ulong Commands, long SavedBytes)?> counters,
         Action<MachineLiveness> worsened,

@@ -43,8 +43,12 @@ internal sealed class MachineRunner : IMachineState
     private long _savedBytes;
 
     /// <param name="registration">The machine.</param>
-    /// <param name="stored">The snapshot from which it starts, and which it disposes of; null for the initial state.</param>
-    /// <param name="changed">Called after some entries or jobs, and when a fault begins.</param>
+    /// <param name="stored">
+    /// The snapshot from which the runner starts, and which the runner disposes of; null for the initial state.
+    /// </param>
+    /// <param name="changed">
+    /// Called once the machine is loaded, after each batch of work, when its liveness worsens, and when a fault begins.
+    /// </param>
     /// <param name="clock">Times the watchdog.</param>
     /// <param name="logger">Logs faults.</param>
     public MachineRunner(
@@ -65,7 +69,7 @@ internal sealed class MachineRunner : IMachineState
         var guard = new Guard(Fail);
         _mailbox = new(() => _watched is { } core ? (core.Commands + core.Applied.Value, Saver.Written) : null, Worsened, clock, guard);
         _thread = guard.CreateThread("wetware-machine", () => Run(stored));
-        // The counter is published with 0. If its first value were 1, monitoring would see no increase at the first stop.
+        // Publish the counter of stops with 0. If its first value were 1, monitoring would see no increase at the first stop.
         Metrics.Stops.Add(0, _tag);
     }
 
@@ -120,8 +124,8 @@ internal sealed class MachineRunner : IMachineState
     }
 
     /// <summary>
-    /// Whether the replica has passed the checks after its start, and agrees with the majority. Only then may its saved state replace the
-    /// log.
+    /// Whether the checks after the replica's start have ended, and no majority of the replicas has other results. Only then may its saved
+    /// state replace the log.
     /// </summary>
     /// <remarks>
     /// Node 3 starts with a faulty build, which computes a wrong result for entry 20. If it saved that state and dropped the log up to 20,
@@ -134,7 +138,7 @@ internal sealed class MachineRunner : IMachineState
 
     public bool CanCapture => IsTrusted && Fault is null && Saver.Fault is null && Liveness != MachineLiveness.Hung;
 
-    /// <summary>The state of the machine after its last work.</summary>
+    /// <summary>The counters of the machine after its last batch of work.</summary>
     public MachineProgress Latest
     {
         get
@@ -250,8 +254,8 @@ internal sealed class MachineRunner : IMachineState
             Fail(failure);
         }
 
-        // Another thread may still be writing a copy of the state, which can share resources with the instance. So the disposal waits for
-        // it.
+        // Another thread may still be writing a copy of the state to a snapshot, and the copy can share resources with the instance. So
+        // wait for that write before the disposal.
         _lastSave?.Written.Wait(Limits.DisposalTimeout, CancellationToken.None);
         BecomeEnded();
         if (MachineInstance.Dispose(core?.Machine) is { } thrown)
@@ -329,8 +333,8 @@ internal sealed class MachineRunner : IMachineState
             {
                 if (job is SaveJob)
                 {
-                    // Check for shared state first. A snapshot is verified by loading it into a second instance, which would overwrite the
-                    // running instance's state if the two shared it.
+                    // First check that instances of the machine share no state, as through a static field. A snapshot is verified by
+                    // loading it into a second instance, which would overwrite the running instance's state if the two shared it.
                     _sharing!.Verify();
                 }
 

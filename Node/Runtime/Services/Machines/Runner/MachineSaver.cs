@@ -32,8 +32,8 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
     public long Written => Volatile.Read(ref _written);
 
     /// <summary>
-    /// The size of the largest snapshot that is verified. Verification loads a second instance, so both the option and the free memory
-    /// limit it.
+    /// The size of the largest snapshot that is verified. Verification loads a second instance, so both <c>VerifiedSnapshotBytesMax</c> and
+    /// the free memory limit this size.
     /// </summary>
     private long VerifiedBytesMax
     {
@@ -50,7 +50,9 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
     /// <param name="running">The instance that is saved.</param>
     /// <param name="snapshot">Its state.</param>
     /// <param name="output">Receives the section; null for a trial, which also tries the switch to the build's version.</param>
-    /// <param name="written">Called when the instance can continue, while the verification may still run.</param>
+    /// <param name="written">
+    /// Called once the state is written, so that the instance can apply entries again. The verification may still be running.
+    /// </param>
     /// <exception cref="IOException">The snapshot must not be used.</exception>
     public long Save(IReplicatedMachine running, MachineSnapshot snapshot, IBufferWriter<byte>? output, Action written)
     {
@@ -130,7 +132,8 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             );
             if (copy.Refusal is var (index, finding) && index == copy.Applied)
             {
-                // The real switch would continue with a state that is half migrated.
+                // The machine's OnVersion has ended early, because it asked for an invalid effect. The real switch would then continue with
+                // a half-migrated state, so fail the trial.
                 throw new InvalidOperationException(finding);
             }
 

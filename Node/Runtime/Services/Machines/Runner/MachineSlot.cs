@@ -6,14 +6,15 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Holds the application's state machine of a group, beside the queue machine. Only the Raft loop may use it, except for the properties.
+/// Holds the application's state machine of a group, beside the group's queue state. Only the Raft loop may use it, except for the
+/// properties.
 /// </summary>
 /// <remarks>
 /// The slot has three states. It is empty until an entry or a snapshot names a machine. It then has a <see cref="MachineRunner"/> if this
 /// process has the machine's code, or else a <see cref="DormantMachine"/>, which only keeps the data. A rename can turn a dormant machine
 /// into a running one, and a removal empties the slot.
 /// </remarks>
-/// <param name="catalog">The machines of the node; null for a group that does not run.</param>
+/// <param name="catalog">The machines that the node has registered; null if none can run here, as in group 1 or in an offline tool.</param>
 internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
 {
     private volatile IMachineState? _state;
@@ -21,7 +22,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     private MachineNames? _names;
     private bool _hasDate;
 
-    // Makes the snapshots that do not save the state of the machine. Null for a group that does not run.
+    // Makes the snapshots that do not save the state of the machine. Null until Watch is called, and so always in an offline tool.
     private MachineHistory? _history;
 
     // The entry that has started the machine, and its last one. Both are zero after a snapshot was loaded. Invariant: _first is at most
@@ -38,7 +39,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     /// <summary>Whether the machine has received no entry with the calendar date since it was started or loaded.</summary>
     public bool LacksDate => _state is not null && !_hasDate;
 
-    /// <summary>The latest time of the machine's entries.</summary>
+    /// <summary>The latest timestamp of the machine's entries, in Unix milliseconds.</summary>
     public ulong Clock { get; private set; }
 
     /// <summary>
@@ -82,7 +83,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
         }
     }
 
-    /// <summary>Adds the machine, if there is one, to a capture of the queue machine.</summary>
+    /// <summary>Adds the machine, if there is one, to a capture of the queue state.</summary>
     public IStateCapture Capture(IStateCapture queues, bool isEarly)
     {
         if (_state is not { } state)
@@ -94,8 +95,8 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
         var runner = state as MachineRunner;
 
         // A snapshot holds either the current state, or the last saved state with the entries since. The second form is needed if the state
-        // cannot be saved. It is preferred for an early snapshot, such as a backup, because a new build can then be checked by replaying
-        // those entries.
+        // cannot be saved. It is preferred for an early snapshot (one that is taken on demand, as for a backup, and not because the log is
+        // long), because a new build can then be checked by replaying those entries.
         var keepsEntries = !state.CanCapture || (isEarly && runner is { CarriedBytes: <= Limits.CarriedBytesMax, NeedsSave: false });
         var machine =
             keepsEntries && _history is { } history ? history.Capture(_first, _last, bytes => runner?.CountStored(bytes)) : state.Capture();
@@ -119,7 +120,9 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
         _names = null;
     }
 
-    /// <summary>Waits a moment for the disposal of the application's instance, so it must not be called on the Raft loop.</summary>
+    /// <summary>
+    /// Stops the machine, and blocks briefly until the application's instance is disposed of. So it must not be called on the Raft loop.
+    /// </summary>
     public void Dispose()
     {
         var state = Interlocked.Exchange(ref _state, null);

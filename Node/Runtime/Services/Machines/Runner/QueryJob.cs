@@ -8,8 +8,8 @@ namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
 /// A query for the thread of an application's state machine. Its result is null if its caller has given up. It has a copy of the query,
-/// because the thread can outlast the caller. It is reused when both the caller and the mailbox have released it; a job that no mailbox
-/// accepts is left to the garbage collector.
+/// because the thread may still read it after the caller has left. The job is reused when both the caller and the thread's work queue (its
+/// mailbox) have released it; a job that no mailbox accepts is left to the garbage collector.
 /// </summary>
 internal sealed class QueryJob : Completion<Outcome?>, IMachineJob
 {

@@ -7,7 +7,7 @@ namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
 /// A request that waits for two events: the outcome of its proposal, and the reply of the machine's thread. Its caller continues on the
-/// thread pool after both, so neither can still use the caller's memory. Reused.
+/// thread pool only after both. By then, neither the proposal nor the machine's thread uses the caller's buffers. Instances are pooled.
 /// </summary>
 internal sealed class ReplyWaiter : Completion<Outcome>
 {

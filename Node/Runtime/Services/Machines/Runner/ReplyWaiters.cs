@@ -10,7 +10,10 @@ internal sealed class ReplyWaiters
     private readonly Dictionary<(ulong Session, ulong Number), ReplyWaiter> _waiters = [];
     private bool _isClosed;
 
-    /// <summary>Adds a request that is about to be proposed. It replaces an earlier attempt, whose caller has given up.</summary>
+    /// <summary>
+    /// Adds a request that is about to be proposed. If an earlier attempt of the same request still waits, that wait ends without a reply:
+    /// its caller has given up.
+    /// </summary>
     public ReplyWaiter Add(in MachineRequest request, Recipient recipient)
     {
         var waiter = ReplyWaiter.Rent(this, (request.Session, request.Number), recipient);

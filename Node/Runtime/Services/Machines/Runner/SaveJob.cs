@@ -9,14 +9,14 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// waits until the machine's thread has applied all earlier entries. The machine's thread then waits until the state is written, unless the
 /// machine has captured a copy.
 /// </summary>
-/// <param name="saver">Writes and verifies it.</param>
+/// <param name="saver">Writes and verifies the snapshot.</param>
 /// <param name="saved">Called with the size of the snapshot in bytes.</param>
 internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachineJob, IStateCapture
 {
     private readonly TaskCompletionSource<Func<IBufferWriter<byte>?, long>> _reached = new();
     private readonly TaskCompletionSource _written = new();
 
-    /// <summary>Completes when the writer no longer uses the machine.</summary>
+    /// <summary>Completes when the thread that writes the snapshot no longer uses the machine.</summary>
     public Task Written => _written.Task;
 
     public bool BlocksCommands => true;

@@ -15,10 +15,12 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// </remarks>
 internal sealed class SharedStateCheck
 {
-    /// <summary>A machine whose state seems not to change is no longer observed after so many entries.</summary>
+    /// <summary>After this many entries without a visible change of the state, <c>Observe</c> stops looking for one.</summary>
     private const int EntriesMax = 10_000;
 
-    /// <summary>The largest initial snapshot that is compared.</summary>
+    /// <summary>
+    /// The maximum bytes of a new instance's snapshot. If it is larger and the machine has no digest, nothing is checked.
+    /// </summary>
     private const int InitialBytesMax = 16 << 20;
 
     /// <summary>
@@ -27,12 +29,12 @@ internal sealed class SharedStateCheck
     private const int GrownBytesMin = 16 << 10;
 
     /// <summary>
-    /// The probe and the observation each stop after comparing this many bytes of snapshots, so that they add little delay to a large
-    /// state.
+    /// <c>Probe</c> and <c>Observe</c> each stop after comparing this many bytes of snapshots, so that they add little delay if the state
+    /// is large.
     /// </summary>
     private const int ComparedBytesMax = 256 << 20;
 
-    /// <summary>The most variants of the state that <see cref="Probe"/> tries.</summary>
+    /// <summary>The most variants (artificial changes of the initial state) that <see cref="Probe"/> tries.</summary>
     private const int VariantsMax = 256;
 
     private readonly MachineRegistration _registration;
@@ -45,13 +47,14 @@ internal sealed class SharedStateCheck
     private int _entriesLeft;
 
     /// <param name="registration">The machine.</param>
-    /// <param name="running">Its new instance.</param>
+    /// <param name="running">The instance that this replica will run, still in its initial state.</param>
     public SharedStateCheck(MachineRegistration registration, IReplicatedMachine running)
     {
         _registration = registration;
         _running = running;
 
-        // Without the verification of snapshots, the application may rely on having one instance at a time.
+        // This check creates further instances. Skip it if the verification of snapshots is turned off, because the application may then
+        // rely on having one instance at a time.
         var state = registration.VerifiedSnapshotBytesMax > 0 ? TryRead(running) : null;
         IsTooLarge = state is { IsLarge: true };
         _initial = IsTooLarge ? null : state;
@@ -65,8 +68,8 @@ internal sealed class SharedStateCheck
     public bool IsTooLarge { get; }
 
     /// <summary>
-    /// Looks for state in static fields and in objects that all instances are given. Must be called first, before a command changes that
-    /// state.
+    /// Looks for state in static fields and in objects that all instances are given, such as singleton services. Must be called first,
+    /// before a command changes that state.
     /// </summary>
     /// <exception cref="MachineStoppedException">The instances share state.</exception>
     public void Probe() => Check(FindsOutsideState);
@@ -130,7 +133,7 @@ internal sealed class SharedStateCheck
                 && WithNew(third => Load(third, changed) && changed.Matches(TrySave(_running)))
             )
             {
-                // The shared object gets its former state back, because the application may still read it.
+                // Load the state from before the probe, which restores the shared object. The application may still read that object.
                 _ = WithNew(fourth => Load(fourth, before));
                 return true;
             }
@@ -172,7 +175,7 @@ internal sealed class SharedStateCheck
         IReplicatedMachine? other = null;
         try
         {
-            // An application whose factory always returns the same instance is not checked, as in the verification of snapshots.
+            // Skip the check if the application's factory returns the running instance. The verification of snapshots skips that case too.
             other = _registration.Create() is var made && !ReferenceEquals(made, _running) ? made : null;
             return other is not null && holds(other);
         }

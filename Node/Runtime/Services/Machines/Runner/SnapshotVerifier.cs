@@ -18,7 +18,7 @@ internal sealed class SnapshotVerifier : IDisposable
 
     /// <param name="registration">The machine.</param>
     /// <param name="running">The instance that is saved.</param>
-    /// <param name="digest">Its digest; null if it has none.</param>
+    /// <param name="digest">The running instance's digest (state hash); null if it has none.</param>
     /// <param name="bytesMax">The size at which the verification is given up.</param>
     /// <param name="loaded">Checks the second instance further, and throws if it finds a fault.</param>
     /// <param name="dispose">Disposes of the second instance.</param>
@@ -80,7 +80,9 @@ internal sealed class SnapshotVerifier : IDisposable
         }
     }
 
-    /// <summary>Waits for the end of the load. Returns why it has failed; null if it has not, or was given up.</summary>
+    /// <summary>
+    /// Waits for the end of the load. Returns why it has failed; null if it has succeeded, or if the snapshot was too large to be verified.
+    /// </summary>
     public Exception? Finish()
     {
         if (HasGivenUp)

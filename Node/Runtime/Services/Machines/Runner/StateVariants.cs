@@ -26,11 +26,14 @@ internal static class StateVariants
     private const int DepthMax = 3;
 
     /// <summary>
-    /// The amount by which a number is raised. With 1, a counter of saves would reach that value by itself, and look like shared state.
+    /// The amount by which a number is raised. If it were 1, a field that counts the calls of Save would reach the raised value by itself,
+    /// and look like shared state.
     /// </summary>
     private const int Step = 100;
 
-    /// <summary>Applies each variant in turn, calls <c>read</c> on an unused instance, and undoes the change again.</summary>
+    /// <summary>
+    /// Applies each variant in turn, calls <c>read</c> on the spare instance, which runs no commands, and undoes the change again.
+    /// </summary>
     public static IEnumerable<T> Read<T>(IReplicatedMachine spare, IReplicatedMachine other, Func<IReplicatedMachine, T> read)
     {
         foreach (var (change, undo) in OfCommonObjects(spare, other, DepthMax).Concat(OfStaticFields(spare.GetType())))
@@ -71,8 +74,8 @@ internal static class StateVariants
 
     /// <summary>
     /// The variants of static fields. These cannot be copied, so the field itself is changed for a moment. That is done only if Save reads
-    /// it and Load writes it, because then any load changes it for its readers anyway. A constant, a cache or a counter of calls is never
-    /// touched.
+    /// it and Load writes it, because then every load of a snapshot changes the field anyway, so code that reads it faces nothing new. A
+    /// constant, a cache or a counter of calls is never touched.
     /// </summary>
     private static IEnumerable<(Action Change, Action Undo)> OfStaticFields(Type machine)
     {

@@ -46,7 +46,7 @@ internal sealed class StaticUses
 
     public List<FieldInfo> Assigned { get; } = [];
 
-    /// <summary>Whether the method adds to a collection of the same type, or clears one.</summary>
+    /// <summary>Whether the method adds to or clears any collection of the given collection's type.</summary>
     public bool MayChange(object collection) => _changedCollections.Exists(type => type.IsInstanceOfType(collection));
 
     private static int OperandBytes(OpCode code, byte[] body, int at) =>

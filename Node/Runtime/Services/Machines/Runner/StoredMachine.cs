@@ -9,14 +9,14 @@ using Wetware.Queue.Applications;
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// The part of a group's snapshot that belongs to a state machine of the application. It precedes the state of the queue machine: "WWM1",
-/// the clock, the length-prefixed name, and two sections. With "WWM2", the former name follows the name in the same way. The first section
-/// is what the machine has saved, and is empty before its first snapshot. The second has the entries after that; see
+/// The part of a group's snapshot that belongs to a state machine of the application. It precedes the group's queue state. Its layout is:
+/// "WWM1", the clock, the length-prefixed name, and two sections. With "WWM2", the former name follows the name in the same way. The first
+/// section is what the machine has saved, and is empty before its first snapshot. The second has the entries after that; see
 /// <see cref="MachineHistory"/>.
 /// </summary>
 /// <param name="Names">The names of the machine.</param>
-/// <param name="Clock">The latest time of its entries.</param>
-/// <param name="Bytes">The snapshot. Its reader must dispose of it.</param>
+/// <param name="Clock">The latest timestamp of its entries, in Unix milliseconds.</param>
+/// <param name="Bytes">The whole snapshot of the group. Whoever receives this record must dispose of it.</param>
 /// <param name="SavedAt">The start of the first section.</param>
 /// <param name="EntriesAt">The start of the second one.</param>
 /// <param name="PartBytes">The size of the whole part.</param>
@@ -34,16 +34,16 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
 
     private static ReadOnlySpan<byte> RenamedMagic => "WWM2"u8;
 
-    /// <summary>Splits a snapshot. Returns null if it has no machine.</summary>
+    /// <summary>Splits a group's snapshot into the machine's part and the rest. Returns null if it has no machine.</summary>
     /// <param name="snapshot">Disposed of when both parts are.</param>
-    /// <param name="rest">The state of the queue machine.</param>
+    /// <param name="rest">The queue state.</param>
     /// <exception cref="InvalidDataException">The part is damaged.</exception>
     public static StoredMachine? Cut(IStoredBytes snapshot, out IStoredBytes rest)
     {
         Span<byte> head = stackalloc byte[(int)Math.Min(snapshot.Length, HeadBytes + (2 * MachineLimits.NameBytesMax) + 1)];
         rest = snapshot;
-        // The magic number is read without its checksum. If the snapshot has no machine, damage in that chunk may affect only payloads,
-        // without which the queue machine can still load.
+        // Read the magic number without verifying the checksum of its chunk. If the snapshot has no machine, that chunk may be damaged only
+        // in message payloads, and the queue state can still be loaded without those.
         if (
             head.Length < HeadBytes
             || !snapshot.TryReadUnverified(0, head[..Magic.Length])
@@ -83,7 +83,7 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
         }
     }
 
-    /// <summary>Writes both sections without the machine's code, and returns their size.</summary>
+    /// <summary>Writes both sections without running the machine's code, and returns their size.</summary>
     /// <param name="output">Receives them.</param>
     /// <param name="stored">The last snapshot; null if there is none.</param>
     /// <param name="later">The entries after it.</param>
@@ -127,7 +127,7 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
     /// <summary>Opens what the machine has saved.</summary>
     public ChunkReader OpenSaved() => new(Bytes, SavedAt);
 
-    /// <exception cref="IOException">They are truncated or damaged.</exception>
+    /// <exception cref="IOException">The entries are truncated or damaged.</exception>
     public IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> ReadEntries()
     {
         using var section = new ChunkReader(Bytes, EntriesAt);

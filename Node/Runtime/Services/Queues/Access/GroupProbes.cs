@@ -18,7 +18,10 @@ internal sealed class GroupProbes(IGroupRouter queues)
     /// </summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long queries that already have a permit wait for a probe. Then they give the permit back.</summary>
+    /// <summary>
+    /// How long queries that already have a permit wait for a probe. Then they give the permit back, and wait for the probe's answer
+    /// without it.
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();

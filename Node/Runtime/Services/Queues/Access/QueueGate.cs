@@ -19,7 +19,9 @@ namespace Wetware.Host.Services.Queues.Access;
 /// Decides which queues the commands and queries of a session can use, and how. The queues of the cluster itself are out of reach for all
 /// sessions. Safe for concurrent use.
 /// </summary>
-/// <param name="names">The names of the queues in Raft group 1, because most commands contain numbers only.</param>
+/// <param name="names">
+/// The names of the queues in Raft group 1, by number. Grants name queues, but most commands contain only their numbers.
+/// </param>
 /// <param name="placed">The names of the other queues.</param>
 /// <param name="rights">The rights of the session.</param>
 /// <param name="commandBudget">Refuses commands for which there is no memory.</param>
@@ -43,7 +45,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <summary>Checks a command, and writes the session's account into it if the command creates something.</summary>
     /// <param name="group">The group of the command.</param>
     /// <param name="command">The command.</param>
-    /// <param name="copy">Memory for the command with the account; null for an array of its own.</param>
+    /// <param name="copy">The buffer for the copy of the command that includes the account; null to allocate an array.</param>
     /// <exception cref="WetwareException">The session has no access to a queue.</exception>
     /// <exception cref="DecodeException">The command is malformed.</exception>
     public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer? copy = null)
@@ -119,7 +121,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     }
 
     /// <summary>
-    /// Removes from an answer the queues to which the session has no access, and caches the name of a queue that was found.
+    /// Removes from an answer the queues to which the session has no access. If the answer describes a single queue, caches its name.
     /// </summary>
     public ReadOnlyMemory<byte> Filter(GroupId group, ReadOnlyMemory<byte> answer)
     {
@@ -159,7 +161,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>To open an existing queue, any right is enough.</summary>
+    /// <summary>
+    /// Whether the session may open a queue. Creating it needs the right to manage it; for an existing queue, any right to it is enough.
+    /// </summary>
     private async ValueTask<bool> CanOpenAsync(string name) =>
         IsKnown(name)
         && (
@@ -336,8 +340,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             CheckKey(key.Span, operation.Which == Wire.Operation.Which.Expect ? GrantText.Read : GrantText.Write);
             if (operation.Queue != 0)
             {
-                // The key operations of a queue reader name its queue, which excludes that queue from automatic splits of the group. Naming
-                // a queue therefore requires the right to consume it.
+                // A key operation can name a queue, as those of a queue reader do. A split of the group that chooses its queues by itself
+                // then never moves that queue. Naming a queue therefore requires the right to consume it.
                 uses.Add((new QueueId(operation.Queue) { Group = group }, GrantText.Consume));
             }
         }
@@ -381,7 +385,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         }
     }
 
-    /// <summary>The queue state machine does not read headers, so malformed ones would reach every consumer of the message.</summary>
+    /// <summary>
+    /// Refuses malformed headers. <c>QueueMachine</c> does not read headers, so malformed ones would reach every consumer of the message.
+    /// </summary>
     private static void CheckHeaders(ReadOnlyMemory<byte> headers)
     {
         if (!HeaderCodec.IsWellFormed(headers))

@@ -14,7 +14,9 @@ internal sealed class QueueNames
     private volatile Dictionary<QueueId, string> _names = [];
 
     /// <param name="read">Returns all queues, after a linearizable read.</param>
-    /// <param name="moves">Returns the moves of queues, because clients can still use their former numbers.</param>
+    /// <param name="moves">
+    /// Returns the moves of queues to other Raft groups, because clients can still use a moved queue's former id.
+    /// </param>
     public QueueNames(Func<Task<IReadOnlyList<QueueInfo>>> read, Func<Task<List<QueueMove>>> moves)
     {
         _queues = new(read);

@@ -4,13 +4,13 @@ using Wetware.Host.Consensus.Storage;
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>
-/// A disk read that the queue state machine waits for. Another thread does the read, so that the machine can time out if the disk hangs.
+/// A disk read that <c>QueueMachine</c> waits for. Another thread does the read, so that the wait can time out if the disk hangs.
 /// </summary>
 internal sealed class AwaitedRead
 {
     /// <summary>
     /// How many times to spin before blocking, because a read from the page cache takes less time than waking a thread. Linux needs no
-    /// spins: there, the machine does cached reads itself.
+    /// spins: there, <c>QueueMachine</c> reads from the page cache on its own thread.
     /// </summary>
     private static readonly int s_spins = OperatingSystem.IsLinux() ? 0 : 50;
 

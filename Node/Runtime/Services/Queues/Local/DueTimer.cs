@@ -36,10 +36,12 @@ internal sealed class DueTimer : IDisposable
     /// </summary>
     private readonly Lock _lock = new();
 
-    /// <summary>When the next lease or delay ends; 0 if there is none.</summary>
+    /// <summary>When the next tick command is due, in milliseconds on the replicated clock; 0 if nothing waits to expire.</summary>
     private ulong _due;
 
-    /// <summary>The replicated clock minus the Raft loop's clock. It is too low from a restart until the first command.</summary>
+    /// <summary>
+    /// The replicated clock minus the Raft loop's clock, in milliseconds. After a restart, it is too low until the first new command.
+    /// </summary>
     private ulong _zero;
 
     /// <summary>The time for which the timer is set; 0 for none.</summary>
@@ -66,8 +68,8 @@ internal sealed class DueTimer : IDisposable
     /// <summary>Sets the timer after a command. Must be called on the Raft loop.</summary>
     public void Observe(QueueMachine machine)
     {
-        // Even if nothing expires, a tick is due within two periods. That deadline is rounded to a multiple of the period, so that it does
-        // not change with each command.
+        // If the next expiry is far away, a tick is still due within two periods. That cap is rounded to a multiple of the period, so that
+        // it does not change with each command. If nothing expires at all, NextDue is 0, and no tick is due.
         const ulong Period = Consensus.Proposals.DateKeeper.QuietMillisecondsMax;
         var due = Math.Min(machine.NextDue, ((machine.Clock / Period) + 2) * Period);
         Volatile.Write(ref _zero, machine.Clock - (ulong)_loop.Now);

@@ -8,8 +8,8 @@ using Wetware.Queue;
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>
-/// The requests that wait for a change of keys. A change looks up the prefixes of its key, so its cost does not depend on the number of
-/// other watchers. Safe for concurrent use.
+/// The requests that wait for a change of keys. Each watches a key prefix. For a changed key, only the prefixes of that key are looked up,
+/// so the cost does not depend on the number of other watchers. Safe for concurrent use.
 /// </summary>
 internal sealed class KeyWatchers(RaftLoop loop, GroupId group, ReplicatedQueues state, TimeProvider time)
 {
@@ -24,7 +24,10 @@ internal sealed class KeyWatchers(RaftLoop loop, GroupId group, ReplicatedQueues
     /// <summary>Invariant: each waiter has been checked for the changes up to this revision.</summary>
     private ulong _observed;
 
-    /// <summary>The last id that was given to a waiter in {_queued}. Each waiter has a unique one.</summary>
+    /// <summary>
+    /// The last id that was given to a waiter in <c>_queued</c>, which holds those that wait for their turn at a semaphore. Each has a
+    /// unique id, so that it can be woken alone.
+    /// </summary>
     private ulong _lastKey;
 
     /// <summary>Waits until a key with a prefix has changed at a revision or later, or the time is over.</summary>

@@ -9,8 +9,8 @@ namespace Wetware.Host.Services.Queues.Local;
 internal sealed class LoopQuery
 {
     /// <summary>
-    /// The most background disk reads for one query. Each restarts the query, so after this many, the queue state machine reads the rest
-    /// itself.
+    /// The most background disk reads for one query. Each restarts the query, so after this many, <c>QueueMachine</c> reads the rest
+    /// itself, while the Raft loop waits.
     /// </summary>
     private const int FetchesMax = 16;
 
@@ -31,7 +31,7 @@ internal sealed class LoopQuery
     public ColdRead? Missing { get; private set; }
 
     /// <summary>
-    /// Ends the background read of <see cref="Missing"/>. After a failure, the machine reads the data itself, and so learns of
+    /// Ends the background read of <see cref="Missing"/>. After a failure, <c>QueueMachine</c> reads the data itself, and so learns of
     /// damage or a hung disk.
     /// </summary>
     public void EndFetch(bool isRead)

@@ -14,17 +14,20 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>
-/// Stores message payloads in files (parts) beside the log, so that snapshots can refer to them. Other threads do the I/O, so that the
-/// queue state machine can time out if the disk hangs. Only one thread at a time may read.
+/// Stores message payloads in files (parts) beside the log, so that snapshots can refer to them. Other threads do the I/O, so that
+/// <c>QueueMachine</c> can stop waiting if the disk hangs. Only one thread at a time may read.
 /// </summary>
 /// <param name="parts">The files.</param>
 /// <param name="readers">The threads that read.</param>
-/// <param name="patience">How long the machine waits for the disk before it logs a warning.</param>
+/// <param name="patience">
+/// How long a write waits for room before the disk counts as hung. It is also the length of each wait for a read.
+/// </param>
 /// <param name="logger">Logs that the disk is full or hangs.</param>
 internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan patience, ILogger logger) : IPayloadFiles
 {
     /// <summary>
-    /// The maximum number of files that wait to be written. At this limit the machine blocks, so that memory stays bounded.
+    /// The maximum number of files that wait to be written. At this limit, <c>Write</c> blocks its caller for up to <c>patience</c>. After
+    /// that, the write fails, and its payloads stay in memory.
     /// </summary>
     private const int WaitingMax = 16;
 
@@ -34,7 +37,8 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
     private const int WaitingBytesMax = 16 << 20;
 
     /// <summary>
-    /// A read fails after this many times <c>patience</c>. The machine cannot continue without the data, so Raft then stops on this node.
+    /// A read fails after this many times <c>patience</c>. <c>QueueMachine</c> cannot continue without the data, so Raft then stops on this
+    /// node.
     /// </summary>
     private const int ReadWaitsMax = 30;
 
@@ -51,7 +55,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
     /// <summary>Called on any thread with the reason why a file cannot be written.</summary>
     public Action<string>? Failed { get; init; }
 
-    /// <summary>Creates the options with which queue state machines store their payloads in files beside a log.</summary>
+    /// <summary>Creates the options with which a <c>QueueMachine</c> stores its payloads in files beside a log.</summary>
     public static PayloadOptions Beside(
         WriteAheadLog log,
         long cacheBytes,
@@ -61,7 +65,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
     ) => In(log.Snapshots.Parts, cacheBytes, logger, budget: budget, readers: readers);
 
     /// <summary>
-    /// Creates the options with which queue state machines store their payloads in a part store. Outside a node, the memory budget is the
+    /// Creates the options with which a <c>QueueMachine</c> stores its payloads in a part store. Outside a node, the memory budget is the
     /// heap limit of the process.
     /// </summary>
     public static PayloadOptions In(
@@ -240,7 +244,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
     }
 
     /// <summary>
-    /// Reads a file to bring it into the page cache. Errors are ignored, because the state machine's own read reports them.
+    /// Reads a file to bring it into the page cache. Errors are ignored, because the later read by <c>QueueMachine</c> reports them.
     /// </summary>
     private void ReadAhead(IStoredBytes file)
     {

@@ -4,7 +4,7 @@ using Wetware.Queue;
 
 namespace Wetware.Host.Services.Queues.Local;
 
-/// <summary>The queue machine's state at one moment.</summary>
+/// <summary>The queue state of a group at one moment, for a snapshot.</summary>
 internal sealed class QueueStateCapture(QueueCapture capture) : IStateCapture
 {
     public void WriteTo(IBufferWriter<byte> output) => capture.Write(output);

@@ -7,8 +7,10 @@ namespace Wetware.Host.Services.Queues.Local;
 /// <summary>The counts of a queue as metrics show them.</summary>
 /// <param name="Queue">The name of the queue, or <see cref="Others"/>.</param>
 /// <param name="Group">Its Raft group.</param>
-/// <param name="Stats">Its counts, or the sums of several queues with the oldest message of all.</param>
-/// <param name="Usage">Its use of memory and disk, or the sums with the largest lag.</param>
+/// <param name="Stats">Its counts. For several queues, these are sums, except that <c>Oldest</c> is the earliest of all.</param>
+/// <param name="Usage">
+/// Its use of memory and disk. For several queues, these are sums, except that the reader lag is the largest of all.
+/// </param>
 internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats Stats, QueueUsage Usage)
 {
     /// <summary>

@@ -16,9 +16,9 @@ internal sealed class QueuedTickets
     /// </summary>
     private readonly Dictionary<ulong, List<Line>> _lines = [];
 
-    /// <param name="hash">The hash of its prefix.</param>
-    /// <param name="watch">Its query.</param>
-    /// <param name="key">What <see cref="TakeDue"/> returns for it.</param>
+    /// <param name="hash">The hash of the watched key prefix.</param>
+    /// <param name="watch">The query of the watch.</param>
+    /// <param name="key">What <see cref="TakeDue"/> returns for this watch.</param>
     public void Add(ulong hash, QueueQuery watch, ulong key)
     {
         lock (_gate)

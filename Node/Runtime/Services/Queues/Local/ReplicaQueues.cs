@@ -21,8 +21,8 @@ namespace Wetware.Host.Services.Queues.Local;
 internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state, IPayloadRepair repair) : IGroupService
 {
     /// <summary>
-    /// The maximum number of checks per second on the Raft loop, for all callers of <see cref="WhenChangedAsync"/> together. On a busy
-    /// node, they wait longer.
+    /// The maximum number of checks per second on the Raft loop, for all callers of <see cref="WhenChangedAsync"/> together. Beyond that,
+    /// the callers learn of a change later.
     /// </summary>
     private const int KeyChecksPerSecondMax = 1000;
 
@@ -69,7 +69,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
         return copy;
     }
 
-    /// <summary>Runs a function with the queue state machine on the Raft loop. It must not change the replicated state.</summary>
+    /// <summary>Runs a function with the queue state on the Raft loop. It must not change the replicated state.</summary>
     /// <exception cref="WetwareException">The Raft loop has ended.</exception>
     public Task<T> CallAsync<T>(Func<QueueMachine, T> call) => replica.Loop.CallAsync(GroupInfo.First, () => call(state.Current));
 
@@ -149,7 +149,10 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
         return Outcome.Committed(LogIndex.Zero, reply);
     }
 
-    /// <summary>Answers a request that sees only this replica's state. Meanwhile, the leader sends each commit index at once.</summary>
+    /// <summary>
+    /// Answers a request that sees only this replica's state. While the request waits, the leader tells this replica of each commit at
+    /// once, instead of with a later message.
+    /// </summary>
     private async Task<byte[]> AnswerLocallyAsync(GroupRequest request, CancellationToken stop)
     {
         var queue = new QueueId(request.Subject);
@@ -196,7 +199,8 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
                 await AskLocallyAsync(asked).ConfigureAwait(false);
             }
 
-            // Asking again after the fetch needs no new confirmation: a later state is as linearizable as the confirmed one.
+            // Asking again after the fetch needs no new confirmation from the leader: the read stays linearizable if it sees a later state
+            // than the confirmed one.
             while (asked.Missing is { } missing)
             {
                 asked.EndFetch(await replica.Loop.Readers.TryQueryAsync(missing.TryFetch, replica.Loop.Time).ConfigureAwait(false));

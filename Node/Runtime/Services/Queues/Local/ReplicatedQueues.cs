@@ -10,8 +10,8 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Host.Services.Queues.Local;
 
-/// <summary>The queues and keys of a group, as a state machine for Raft.</summary>
-/// <param name="payloads">Where the machine stores the payloads of its messages.</param>
+/// <summary>The queues and keys of a group, as replicated state for Raft.</summary>
+/// <param name="payloads">Where the <c>QueueMachine</c> stores the payloads of its messages.</param>
 /// <param name="memory">Is charged for the state; null outside a node.</param>
 /// <param name="heap">Is notified of released memory; null outside a node.</param>
 internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? memory = null, Heap? heap = null)
@@ -29,10 +29,10 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
     private long _held;
     private bool _isShed;
 
-    /// <summary>Called on the machine's thread after each command and each replacement of the state.</summary>
+    /// <summary>Called on the Raft loop after each command and each replacement of the state.</summary>
     public event Action<QueueMachine>? Observed;
 
-    /// <summary>The machine, which is replaced when a snapshot is loaded. Must be used on its thread.</summary>
+    /// <summary>The queue state, which is replaced when a snapshot is loaded. Must be used on the Raft loop.</summary>
     public QueueMachine Current => _machine;
 
     /// <summary>The number of keys with values. Any thread can read it.</summary>
@@ -83,7 +83,7 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
 
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
 
-    /// <summary>Answers a query from the current state. Must be called on the machine's thread.</summary>
+    /// <summary>Answers a query from the current state. Must be called on the Raft loop.</summary>
     public QueueAnswer Ask(QueueQuery query)
     {
         var bytes = new ArrayBufferWriter<byte>();
@@ -119,7 +119,7 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
         _machine.Dispose();
     }
 
-    /// <summary>Frees the state. Calls that are still on their way to the machine's thread find an empty one.</summary>
+    /// <summary>Frees the state. Calls that are still on their way to the Raft loop find an empty state.</summary>
     public void Clear()
     {
         _machine.Dispose();

@@ -31,8 +31,8 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
     public TimeProvider Time => queues.Time;
 
     /// <summary>
-    /// The cluster level (version of the replicated behaviour) of a group. This router gives clients no leader hint, because a client that
-    /// sent its commands directly to the leader would bypass this node's count of its bytes.
+    /// The cluster level (version of the replicated behaviour) of a group. This is passed on, but <c>LeaderOf</c> is not: clients get no
+    /// leader hint, because a client that sent its commands directly to the leader would bypass this node's count of its bytes.
     /// </summary>
     public int LevelOf(GroupId group) => queues.LevelOf(group);
 
@@ -46,7 +46,7 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
         var (opensSession, bytes, hasReserve) = request.Kind == RequestKind.Command ? Read(request.Bytes) : default;
         if (opensSession)
         {
-            // Measure the usage when the session opens, so that its first messages need not wait for a measurement and stay in order.
+            // Measure the usage when the session opens. Its first messages then need not wait for a measurement, and so stay in order.
             await usage.MeasureAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -116,7 +116,8 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
     }
 
     /// <summary>
-    /// The approximate size of the record of a command's idempotency key. Acks are free, because each message is acked only once.
+    /// The approximate size of the record of a command's idempotency key. The record of a transaction with only acks counts as 0: each
+    /// message is acked only once, so the number of such records is bounded.
     /// </summary>
     private static long RecordBytes(Wire.Command.Reader wire)
     {

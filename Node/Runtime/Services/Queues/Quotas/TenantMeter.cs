@@ -7,13 +7,13 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Quotas;
 
 /// <summary>
-/// Measures what a tenant stores: its queues, their dead letters, the messages for them that wait in other groups (outboxes), and its keys.
-/// These can be in any group. Groups in which none of its data is expected are asked rarely, with reads that need no quorum. One
-/// measurement at a time.
+/// Measures what a tenant (an account with a storage quota) stores: its queues, their dead letters, the messages for them that wait in
+/// other groups (outboxes), and its keys. These can be in any group. Groups in which none of its data is expected are asked rarely, with
+/// reads that need no quorum. One measurement at a time.
 /// </summary>
 /// <param name="queues">The groups.</param>
 /// <param name="homes">Knows the group of each queue.</param>
-/// <param name="groups">Lists the groups after the first.</param>
+/// <param name="groups">Lists all groups except group 1.</param>
 /// <param name="counts">Whether a queue belongs to the tenant.</param>
 /// <param name="keys">The patterns of its keys, of which none includes another.</param>
 internal sealed class TenantMeter(
@@ -30,19 +30,20 @@ internal sealed class TenantMeter(
     /// <summary>How long to wait for a group. If it takes longer, its previous answer is used.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time after which all groups are asked again.</summary>
+    /// <summary>The time after which a measurement asks all groups again, not only those in which the tenant's data is expected.</summary>
     private static readonly TimeSpan s_searchAfter = TimeSpan.FromSeconds(5);
 
     private Dictionary<GroupId, Share> _shares = [];
 
     /// <summary>
-    /// The ids of the tenant's queues, including their ids from before splits, because outboxes stay named after the original id.
+    /// The ids of the tenant's queues, including those that they had before a split moved them to another group, because outboxes stay
+    /// named after the original id.
     /// </summary>
     private HashSet<QueueId> _targets = [];
     private QueueId[] _placed = [];
     private long? _searchedAt;
 
-    /// <param name="written">Groups to which the account has just added.</param>
+    /// <param name="written">The groups to which the account has just added data.</param>
     /// <returns>All bytes, and those of the keys among them.</returns>
     /// <exception cref="WetwareException">This is the first measurement, and the queues cannot be listed.</exception>
     public async Task<(long All, long Keys)> MeasureAsync(GroupId[] written)

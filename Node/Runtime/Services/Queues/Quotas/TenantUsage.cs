@@ -4,8 +4,8 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Services.Queues.Quotas;
 
 /// <summary>
-/// The bytes that a tenant stores, in all groups: the last measurement, and what this node has accepted from an account since. It is
-/// measured only while the account sends commands. Safe for concurrent use.
+/// The bytes that a tenant (an account with a storage quota) stores in all groups: the last measurement, plus what this node has accepted
+/// from the account since. It is measured only while the account sends commands. Safe for concurrent use.
 /// </summary>
 /// <param name="measure">Asks the groups, like <see cref="TenantMeter.MeasureAsync"/>.</param>
 /// <param name="time">The clock.</param>
@@ -45,7 +45,7 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
     /// Counts the bytes of a command until <see cref="End"/>. It waits for a measurement only if the account has been idle, or the quota
     /// seems to be reached.
     /// </summary>
-    /// <exception cref="WetwareException">They exceed the quota, or the queues cannot be listed.</exception>
+    /// <exception cref="WetwareException">The bytes exceed the quota, or the queues cannot be listed.</exception>
     /// <param name="bytes">What the command adds.</param>
     /// <param name="quota">The quota of its session.</param>
     /// <param name="reserve">Bytes beyond the quota that this command can use.</param>
@@ -124,8 +124,9 @@ internal sealed class TenantUsage(Func<GroupId[], Task<(long All, long Keys)>> m
         {
             from = _measuredFrom;
 
-            // A consumer's write also fits if the keys alone stay within the reserve. Queues can be far beyond the quota, because
-            // it was lowered or others publish too, and must not use up the reserve.
+            // Only a consumer's own bookkeeping, such as a reader's position, has a reserve. Such a write also fits if the keys alone stay
+            // within the reserve. Queues can be far beyond the quota, because it was lowered or others publish to them too. They must not
+            // use up the reserve, or the consumer could no longer remove their messages.
             used = _measured?.All + _ended + _inProgress;
             var fits = used + bytes - reserve <= quota || _measured?.Keys + _ended + _inProgress + bytes <= reserve;
             _inProgress += fits ? bytes : 0;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Services.Queues.Recurring;
 
-/// <summary>The log messages of recurring publishes. Event ids are unique in the whole host.</summary>
+/// <summary>The log messages of recurring publishes. Event ids are unique across the runtime and its modules.</summary>
 internal static partial class Log
 {
     [LoggerMessage(6640, LogLevel.Warning, "recurring publish '{Name}' waits: {Problem}")]

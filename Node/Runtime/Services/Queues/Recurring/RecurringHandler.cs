@@ -153,7 +153,8 @@ internal sealed class RecurringHandler(RecurringStore store, SessionRights right
     }
 
     /// <summary>
-    /// Whether the session may see a recurring publish. Its definition contains a message, so the right to publish is not enough.
+    /// Whether the session may see a recurring publish. Its definition contains a message's payload, so seeing it needs the right to
+    /// consume or manage the queue. The right to publish is not enough.
     /// </summary>
     private bool Sees(RecurringStatus status) =>
         rights.Allows(ServiceNames.Queues, GrantText.Consume, status.Definition.Queue)

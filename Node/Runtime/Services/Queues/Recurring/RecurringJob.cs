@@ -11,8 +11,9 @@ namespace Wetware.Host.Services.Queues.Recurring;
 /// not delay the others.
 /// </summary>
 /// <remarks>
-/// One transaction expects the revision of the key, publishes, and advances the cursor. Say that leader A reads revision 7 and freezes, and
-/// B is elected, reads revision 7 and publishes 12:00. When A goes on, the key has revision 8, so its transaction publishes nothing.
+/// A replicated key stores the recurring publish with its cursor: the time up to which occurrences are handled. One transaction expects the
+/// revision of that key, publishes, and advances the cursor. Say that leader A reads revision 7 and freezes, and B is elected, reads
+/// revision 7 and publishes 12:00. When A goes on, the key has revision 8, so its transaction publishes nothing.
 /// </remarks>
 internal sealed class RecurringJob : IAsyncDisposable
 {
@@ -25,7 +26,7 @@ internal sealed class RecurringJob : IAsyncDisposable
     /// <summary>How long publishing can be blocked before that is reported as a problem. An election takes less.</summary>
     private static readonly TimeSpan s_blockedAfter = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a round can wait for a group without a quorum.</summary>
+    /// <summary>How long one attempt to publish can wait, as for a group without a quorum. Then it is retried.</summary>
     private static readonly TimeSpan s_roundMax = TimeSpan.FromSeconds(15);
 
     private readonly string _name;
@@ -150,7 +151,8 @@ internal sealed class RecurringJob : IAsyncDisposable
     }
 
     /// <summary>
-    /// Checks the account's quota against this queue alone. The account's other queues are not known without its session.
+    /// Checks the quota of the account that last set this recurring publish, against this queue alone. The account's other queues are not
+    /// known without its session.
     /// </summary>
     private async Task RequireQuotaAsync(PartitionedQueue queue, long? quota, CancellationToken limit)
     {

@@ -36,7 +36,10 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
     /// </summary>
     private Task _last = Task.CompletedTask;
 
-    /// <summary>The date of the cluster. Unlike the system's clock, it does not jump, and one wrong host cannot move it.</summary>
+    /// <summary>
+    /// The date of the cluster. Unlike the system's clock, it is corrected only when the clocks of a majority disagree with it, so one host
+    /// with a wrong clock cannot move it.
+    /// </summary>
     public Task<DateTimeOffset> ReadDateAsync() => loop.CallAsync(first.Id, () =>
         {
             var time = first.ReadClock(loop.Now);

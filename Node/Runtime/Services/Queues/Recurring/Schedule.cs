@@ -5,7 +5,8 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Queues.Recurring;
 
 /// <summary>
-/// Computes the times of a recurring publish. Only the computed times are replicated, so nodes may have different time-zone data.
+/// Computes the times of a recurring publish. Only the computed times are replicated, so it does no harm if nodes have different time-zone
+/// data.
 /// </summary>
 internal sealed class Schedule
 {
@@ -47,7 +48,9 @@ internal sealed class Schedule
         return DateTimeOffset.FromUnixTimeMilliseconds(((time.ToUnixTimeMilliseconds() / interval) + 1) * interval);
     }
 
-    /// <summary>Returns the occurrences to publish now, and the cursor after them. With nothing to do, that is the given cursor.</summary>
+    /// <summary>
+    /// Returns the occurrences to publish now, and the cursor after them. If there is nothing to do, the cursor is unchanged.
+    /// </summary>
     /// <param name="cursor">Every occurrence up to this time has been published or skipped.</param>
     /// <param name="now">The date of the cluster.</param>
     /// <param name="countMax">The most occurrences.</param>
@@ -97,8 +100,9 @@ internal sealed class Schedule
         );
 
     /// <summary>
-    /// Returns a cursor just before the last occurrence up to <c>end</c>. It uses binary search, because an outage of a year can miss 31
-    /// million occurrences. Invariant: an occurrence up to the end follows the low time, and none follows the high one.
+    /// Returns a time after which exactly one occurrence follows up to <c>end</c>: the latest one. It uses binary search, because an outage
+    /// of a year can miss 31 million occurrences. Invariant: an occurrence up to the end follows the low time, and none follows the high
+    /// one.
     /// </summary>
     private DateTimeOffset BeforeLatest(DateTimeOffset low, DateTimeOffset end)
     {

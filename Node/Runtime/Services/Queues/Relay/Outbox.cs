@@ -133,7 +133,8 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
                     continue;
                 }
 
-                // Skip a message that the queue can never accept, whatever its options. Clients check for both errors before they commit.
+                // Drop a message that the target queue can never accept, even if its options change. This is rare, because clients check
+                // for both errors before they commit a transaction.
                 if (reply.Status is QueueStatus.Malformed or QueueStatus.KeyMismatch)
                 {
                     Log.MessageUndeliverable(logger, Id.Group.Value, NameFor(Target), reply.Status);

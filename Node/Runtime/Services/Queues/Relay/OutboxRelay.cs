@@ -100,7 +100,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
                 _blocked[outbox.Id] = new(ConditionKind.OutboxBlocked, new(group.Id), message) { Replica = group.Topology.Node };
             }
 
-            // Short outages are normal, so the first failure is logged only after a minute.
+            // Short outages are normal, so nothing is logged until the failures have lasted for a minute.
             var isFirst = failures is null;
             failures ??= new(linesAtOnce: 1, secondsEach: 60, jobs.Time);
             if (failures.TryTake(out _) && !isFirst)

@@ -24,8 +24,8 @@ internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
     /// <summary>Returns the rewritten command. It has the same client session, and its operations have the same positions.</summary>
     /// <param name="group">The group that carries it out.</param>
     /// <param name="command">A checked command of the kind <c>across</c>.</param>
-    /// <param name="targets">Its queues in other groups.</param>
-    /// <param name="account">The account of the command. New outboxes count as its queues.</param>
+    /// <param name="targets">The queues in other groups to which the command publishes.</param>
+    /// <param name="account">The account of the command. New outboxes count as queues of that account.</param>
     /// <param name="stop">Cancels the call.</param>
     /// <exception cref="WetwareException">An outbox cannot be created, or a message is too large for it.</exception>
     public async ValueTask<byte[]> RedirectAsync(

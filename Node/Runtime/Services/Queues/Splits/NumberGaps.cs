@@ -33,8 +33,8 @@ internal static class NumberGaps
 
     /// <summary>
     /// Returns a revision after a gap: the Unix time in microseconds. No group has a million changes a second, so revisions keep growing
-    /// across restores, and can serve as fencing tokens. They stay below 2^53, which JSON can carry. If the clock is behind, the gap is
-    /// large and random.
+    /// across restores, and can serve as fencing tokens. They stay below 2^53, which JSON can carry. If that time is not above the last
+    /// revision, the gap is large and random instead.
     /// </summary>
     public static ulong AfterRevision(ulong last, DateTimeOffset now) =>
         (ulong)Math.Max(0, (now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond) is var time && time > last
@@ -46,7 +46,9 @@ internal static class NumberGaps
     /// </summary>
     public static ulong AfterCrawl(ulong last) => ((last / 1000) + (ulong)RandomNumberGenerator.GetInt32(1000, 1_000_000)) * 1000;
 
-    /// <summary>The commands that leave the gaps in a new group; none if the cluster was never restored. They can be repeated.</summary>
+    /// <summary>
+    /// The commands that leave the gaps in a new group; none if the cluster was never restored. It is safe to run them more than once.
+    /// </summary>
     /// <exception cref="WetwareException">The first group has no quorum.</exception>
     public static async Task<ReadOnlyMemory<byte>[]> CommandsForAsync(
         IGroupRouter groups,

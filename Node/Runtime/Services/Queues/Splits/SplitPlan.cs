@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Queues.Splits;
 
 /// <summary>
 /// The plan of the split in progress, which moves queues from one Raft group to a new one. It is stored as a key in group 1. At most one
-/// further key holds its stage. A plan without a stage key is cancelled, so cancelling only deletes a key, and needs no disk space.
+/// further key holds its stage. A plan without a stage key counts as cancelled, so cancelling only deletes a key, and needs no disk space.
 /// </summary>
 /// <param name="Source">The group that is split.</param>
 /// <param name="Target">The new group.</param>
@@ -54,7 +54,8 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     /// <summary>Chooses the queues that move. A queue and its dead-letter queue always stay together.</summary>
     /// <param name="all">The queues of a group.</param>
     /// <param name="names">
-    /// The queues or partitions to move. If empty, about half of the queues move, but none that has shared a transaction with a key.
+    /// The queues or partitions to move. If empty, about half of the queues move, but none that was used in a transaction together with
+    /// keys, because keys do not move.
     /// </param>
     /// <exception cref="WetwareException">A name is unknown, or there is nothing to divide.</exception>
     public static List<QueueInfo> Choose(IEnumerable<QueueInfo> all, IReadOnlyCollection<string> names)
@@ -107,7 +108,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
             ),
         ];
 
-    /// <summary>The changes of the directory that send the clients of some queues to the new group.</summary>
+    /// <summary>The changes of the directory of queues, in group 1, that send the clients of some queues to the new group.</summary>
     public QueueOperation[] Redirect(List<QueueInfo> moving)
     {
         var moves = moving.ConvertAll(queue => new QueueMove(Before(queue.Id.Value), After(queue.Id.Value), queue.Name));

@@ -11,7 +11,10 @@ namespace Wetware.Host.Services.Queues.Splits;
 /// </summary>
 internal static class SplitRecovery
 {
-    /// <summary>The changes of the directory that must be in the transaction which orders the recovery.</summary>
+    /// <summary>
+    /// Returns the changes of the split's keys and of the directory of queues, which must be part of the transaction in group 1 that starts
+    /// the recovery of the lost group.
+    /// </summary>
     /// <exception cref="WetwareException">The decision needs the new group, which does not answer.</exception>
     public static async Task<QueueOperation[]> DecideAsync(
         SplitPlan plan,

@@ -26,8 +26,8 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
     private const int PassesMax = 5;
 
     /// <summary>
-    /// The maximum number of pauses to wait for the source's outboxes (its queues of messages for other groups) to drain. After that, later
-    /// messages can overtake those that remain.
+    /// The maximum number of pauses to wait for the source group's outboxes (its queues of messages for other groups) to drain. After that,
+    /// the split continues, and messages published from the new group can overtake those that remain.
     /// </summary>
     private const int PausesMax = 100;
 
@@ -185,8 +185,8 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
     }
 
     /// <summary>
-    /// Waits a limited time for the source's outboxes to deliver their current messages. What consumers of the moving queues have
-    /// published should arrive before what they publish from the new group.
+    /// Waits a limited time for the source's outboxes to deliver their current messages. A consumer of a moving queue may have published to
+    /// another group through these outboxes. Those messages should arrive before the ones that it later publishes from the new group.
     /// </summary>
     private async Task AwaitOutboxesAsync()
     {
@@ -309,7 +309,9 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
     private Task<bool> EnterAsync(ReadOnlyMemory<byte> stage, ReadOnlyMemory<byte> value, QueueOperation[] more) =>
         CommitAsync([.. more, QueueOperation.Delete(plan.Stage.Key), QueueOperation.Put(stage, value)]);
 
-    /// <summary>Changes the directory, unless the stage has changed.</summary>
+    /// <summary>
+    /// Commits operations on the keys of group 1. Returns false if the stage of the split, or another expected key, has changed.
+    /// </summary>
     private async Task<bool> CommitAsync(QueueOperation[] operations)
     {
         Invariant.Check(_stage > 0);

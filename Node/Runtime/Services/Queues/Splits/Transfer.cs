@@ -13,7 +13,10 @@ namespace Wetware.Host.Services.Queues.Splits;
 /// <param name="Queue">The number of the queue, which is the same in both groups.</param>
 internal readonly record struct Transfer(TransferStep Step, uint Queue = 0)
 {
-    /// <summary>Where the part starts, or the revision of a key.</summary>
+    /// <summary>
+    /// Where the part starts. In a step that copies a key, it is that key's revision. In a <c>Discard</c> step that leaves a gap in a
+    /// group's numbers, it is the revision at which the group continues.
+    /// </summary>
     public ulong From { get; init; }
 
     /// <summary>The offset up to which the new group has the payloads.</summary>
