@@ -9,7 +9,7 @@ namespace Wetware.Client;
 /// <param name="Roles">The roles in its certificate.</param>
 /// <param name="End">When its certificate expires; null without one.</param>
 /// <param name="Rule">A human-readable description of the rule that determined its rights.</param>
-/// <param name="Grants">Its rights, in the form of policies, such as <c>queues.publish=orders/*</c>.</param>
+/// <param name="Grants">The account's rights, in the syntax of the access policy, such as <c>queues.publish=orders/*</c>.</param>
 public sealed record AccountInfo(PeerId Peer, IReadOnlyList<string> Roles, DateTimeOffset? End, string Rule, IReadOnlyList<string> Grants)
 {
     internal static AccountInfo Read(Session.Reader wire)

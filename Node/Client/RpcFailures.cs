@@ -8,7 +8,7 @@ namespace Wetware.Client;
 /// </summary>
 internal static class RpcFailures
 {
-    /// <summary>Runs calls.</summary>
+    /// <summary>Runs a function that makes RPCs, and converts its failure if the caller's token is cancelled.</summary>
     /// <param name="call">Makes the calls.</param>
     /// <param name="cancellationToken">The caller's token, which is also passed to the calls.</param>
     /// <exception cref="WetwareException">A call failed.</exception>

@@ -1,6 +1,9 @@
 namespace Wetware.Client;
 
-/// <summary>The names of the services that every node has. The application that embeds a node can add others.</summary>
+/// <summary>
+/// The names of Wetware's built-in services. Some belong to optional modules, which a node may lack. The application that embeds a node can
+/// add others.
+/// </summary>
 public static class ServiceNames
 {
     /// <summary>Queries of the routing table.</summary>
@@ -13,7 +16,8 @@ public static class ServiceNames
     public const string Crawls = "crawls";
 
     /// <summary>
-    /// The services between the nodes of a cluster. Only a node that logs in as one gets them. They are not part of a session.
+    /// The services between the nodes of a cluster. Only a peer that logs in as a node, not as a client, gets them. They are not part of a
+    /// session.
     /// </summary>
     public const string Peering = "peering";
 
@@ -32,10 +36,10 @@ public static class ServiceNames
     /// <summary>Creates channels in the memory of the node.</summary>
     public const string Channels = "channels";
 
-    /// <summary>Lists services on the node, and finds their providers.</summary>
+    /// <summary>Registers providers of services on the node, and finds the providers on all nodes.</summary>
     public const string Registry = "registry";
 
-    /// <summary>The global registry of processes.</summary>
+    /// <summary>The cluster-wide registry of process names.</summary>
     public const string Names = "names";
 
     /// <summary>Blobs: files that are addressed by the hash of their content.</summary>

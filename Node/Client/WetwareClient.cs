@@ -10,9 +10,9 @@ namespace Wetware.Client;
 
 /// <summary>
 /// A connection to a cluster, through one of its nodes at a time. If that node is lost, the client continues with another one, from the
-/// given addresses or the cluster's routing table. Queue commands are repeated there, and take effect once. Other calls in progress fail as
-/// unavailable. Whatever the client had created on the lost node, such as running programs, ends. Dispose the client to close the
-/// connection.
+/// given addresses or the cluster's routing table. Commands for queues, keys and state machines are repeated there, and take effect once.
+/// Most calls that are safe to repeat, such as reads, are repeated too. Other calls in progress fail as unavailable. Whatever the client
+/// had created on the lost node, such as running programs, ends. Dispose the client to close the connection.
 /// </summary>
 public sealed class WetwareClient : IAsyncDisposable
 {
@@ -44,20 +44,20 @@ public sealed class WetwareClient : IAsyncDisposable
     /// <summary>The capabilities that the cluster grants to this client.</summary>
     public WetwareSession Session { get; }
 
-    /// <summary>The address of the current node.</summary>
+    /// <summary>The address of the node to which the client is connected.</summary>
     /// <exception cref="WetwareException">The client was registered with a .NET host, and has not connected yet.</exception>
     public Multiaddr Address => Link.Remote.Address;
 
     /// <summary>
-    /// Whether the address contains a peer id. If not, any node may have answered; <see cref="WetwareSession.Peer"/> tells which.
+    /// Whether <c>Address</c> contains a peer id. If not, any node may have answered; <see cref="WetwareSession.Peer"/> tells which.
     /// </summary>
     public bool IsPinned => !Link.Remote.Address.Peer.IsNone;
 
     /// <summary>
     /// The id of the cluster's incarnation (one continuous history of its data); zero until the first node has joined a cluster. It changes
     /// when the client reaches a cluster that was restored, recovered or founded anew. Queues are then found again by their names, and
-    /// watches reset. Leases, readers and crawls from before fail as conflicts. Offsets that the program has stored can stand for other
-    /// messages.
+    /// watches reset. Leases, readers and crawls from before the change fail as conflicts. Offsets that the application has stored can
+    /// stand for other messages.
     /// </summary>
     public ulong Incarnation => _source.Current.Incarnation.Id;
 
@@ -158,8 +158,8 @@ public sealed class WetwareClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// Opens a session with the current node that has a subset of this client's rights, for a program or for another component. It ends
-    /// with the connection to this node.
+    /// Opens another session with the connected node. The session has a subset of this client's rights, and is meant for a WebAssembly
+    /// program or for another component. It ends with the connection to this node.
     /// </summary>
     /// <param name="grants">The rights of the session, written as in policies: <c>view</c>, <c>queues.publish=orders/*</c>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

@@ -11,10 +11,10 @@ public sealed record WetwareClientOptions
     /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
     public string Namespace { get; init; } = "ww";
 
-    /// <summary>Whether to connect without encryption, to nodes that were started in the same way.</summary>
+    /// <summary>Whether to connect without encryption, which works only with nodes that run without encryption too.</summary>
     public bool Insecure { get; init; }
 
-    /// <summary>The implementation of this client's key and of its TLS. The nodes may use another one.</summary>
+    /// <summary>The implementation of this client's key and of its TLS. It need not be the same as that of the nodes.</summary>
     public CryptoProvider Crypto { get; init; }
 
     /// <summary>The timeout for connecting to one node, including the login.</summary>

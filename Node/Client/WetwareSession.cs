@@ -17,7 +17,10 @@ public sealed class WetwareSession
     /// <summary>Group 1: the Raft group of which every member has a replica.</summary>
     private const ulong QueueGroup = 1;
 
-    /// <summary>The most batches that are buffered for a slow reader. They hold a few thousand records.</summary>
+    /// <summary>
+    /// The most batches of routing table records or changes that are buffered for a slow reader. Together, they hold a few thousand
+    /// records.
+    /// </summary>
     private const int BatchesWaitingMax = 16;
 
     private readonly ISessionSource _source;
@@ -96,7 +99,7 @@ public sealed class WetwareSession
     /// <summary>Shows and raises the cluster level, the version of the replicated behaviour and data format.</summary>
     public UpgradeClient Upgrade => field ?? Keep(ref field, new(_source));
 
-    /// <summary>The global registry of processes.</summary>
+    /// <summary>The cluster-wide registry of process names.</summary>
     public NameClient Names => field ?? Keep(ref field, new(_source));
 
     /// <summary>Blobs: files that are addressed by the hash of their content.</summary>
@@ -106,9 +109,9 @@ public sealed class WetwareSession
     public MachineClient Machines => field ?? Keep(ref field, new(_source));
 
     /// <summary>
-    /// Runs a query on the node, and yields its records as they arrive. A slow reader slows the node and does not fill memory. Leaving the
-    /// loop ends the query. If the node is lost before the first record, the next node answers. Received records are yielded before a
-    /// failure is thrown.
+    /// Runs a query on the node's routing table (its list of the running nodes), and yields the records as they arrive. If the caller reads
+    /// slowly, the node sends the records more slowly, so they do not fill memory. Leaving the loop ends the query. If the node is lost
+    /// before the first record, the next node answers. Received records are yielded before a failure is thrown.
     /// </summary>
     /// <exception cref="WetwareException">The node refused or was lost.</exception>
     public async IAsyncEnumerable<ClusterRecord> QueryAsync(
@@ -134,7 +137,9 @@ public sealed class WetwareSession
         }
     }
 
-    /// <summary>Runs a query on the node, and passes each record to a function, without allocating for each record.</summary>
+    /// <summary>
+    /// Runs a query on the node's routing table, and passes each record to a function, without allocating for each record.
+    /// </summary>
     /// <param name="query">The query.</param>
     /// <param name="visit">
     /// Returns false to end the query. It must not block: a client calls it on the thread that receives the records, and an embedded node
@@ -171,7 +176,7 @@ public sealed class WetwareSession
         }
     }
 
-    /// <summary>Returns the first record of a query; null if the result is empty.</summary>
+    /// <summary>Returns the first record of a query on the node's routing table; null if the result is empty.</summary>
     /// <exception cref="WetwareException">The node refused or was lost.</exception>
     public Task<ClusterRecord?> FirstAsync(Query query, CancellationToken cancellationToken = default) =>
         _source.AskAsync(_ => LookUpAsync(query, cancellationToken), cancellationToken);
@@ -193,9 +198,9 @@ public sealed class WetwareSession
         );
 
     /// <summary>
-    /// Yields the result of a query, and then its changes, until the caller leaves the loop. A slow reader receives the difference to its
-    /// previous state, so it only misses temporary changes. The node keeps one snapshot of the routing table for each reader. If the query
-    /// has a limit of N, the reader follows whichever records are currently the first N.
+    /// Yields the result of a query on the node's routing table, and then its changes, until the caller leaves the loop. A slow reader
+    /// receives the difference to its previous state, so it only misses temporary changes. The node keeps one snapshot of the routing table
+    /// for each reader. If the query has a limit of N, the reader follows whichever records are currently the first N.
     /// </summary>
     /// <exception cref="WetwareException">The node refused the call or was lost. Thrown after the received records.</exception>
     public async IAsyncEnumerable<ClusterChanges> FollowAsync(
@@ -220,12 +225,12 @@ public sealed class WetwareSession
     }
 
     /// <summary>
-    /// Returns a service of the application that embeds the node. While a hosted node or client starts or restarts, the calls of the
-    /// service wait for it, and they fail if there is no such service.
+    /// Returns a service of the application that embeds the node. While a hosted node or client starts or restarts, calls to the service
+    /// wait for the start, and then fail if there is no such service.
     /// </summary>
     /// <typeparam name="TClient">The generated client of its interface.</typeparam>
     /// <param name="name">Its name.</param>
-    /// <returns>Borrowed from the session.</returns>
+    /// <returns>A client for the service. The session owns its reference, so do not dispose of it.</returns>
     /// <exception cref="WetwareException">The node has no such service, or does not grant it.</exception>
     public TClient GetService<TClient>(string name)
         where TClient : struct, ICapabilityClient<TClient> => TClient.From(_source.FindExtra(name));
@@ -235,7 +240,9 @@ public sealed class WetwareSession
     /// recovered. A cluster that was restored from a backup shares no id with the original. So an id that you store beside an address tells
     /// whether that address belongs to this cluster.
     /// </summary>
-    /// <returns>Empty if the node has not joined a cluster yet, and for a session from an anchor or a token.</returns>
+    /// <returns>
+    /// Empty if the node has not joined a cluster yet, and for a session from an anchor or from a bearer token of the HTTP API.
+    /// </returns>
     /// <exception cref="WetwareException">No node answered.</exception>
     public Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken cancellationToken = default) =>
         _source.CallAsync(_ => _source.GetLineageAsync(cancellationToken), cancellationToken);
@@ -272,8 +279,8 @@ public sealed class WetwareSession
         );
 
     /// <summary>
-    /// Opens a copy without the placement groups that do not answer, which its <see cref="RemoteBackup.Warnings"/> name. Those groups are
-    /// empty after a restore.
+    /// Opens a copy of the replicated state without the placement groups that do not answer, which its <see cref="RemoteBackup.Warnings"/>
+    /// name. Those groups are empty after a restore.
     /// </summary>
     /// <exception cref="WetwareException">The node refused the call or was lost, or group 1 has no quorum.</exception>
     public Task<RemoteBackup> OpenPartialBackupAsync(CancellationToken cancellationToken = default) =>

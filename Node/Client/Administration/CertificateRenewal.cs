@@ -40,7 +40,7 @@ internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
     /// Returns options with which the certificate authority logs in as an operator. This works even if the certificates of all operators
     /// have expired.
     /// </summary>
-    /// <param name="authority">The key, which gets a certificate for itself.</param>
+    /// <param name="authority">The key of the certificate authority. This method gives it a self-signed operator certificate.</param>
     /// <param name="options">The other options.</param>
     public static WetwareClientOptions LogInAs(PeerKey authority, WetwareClientOptions options)
     {
@@ -75,7 +75,9 @@ internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
     /// <param name="renewals">One certificate for each peer.</param>
     /// <param name="holders">The result of <see cref="ListAsync"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="WetwareException">The first node refuses them, or does not answer.</exception>
+    /// <exception cref="WetwareException">
+    /// The node to which the client is connected refuses the certificates, or does not answer.
+    /// </exception>
     public async Task<Dictionary<PeerId, RenewalOutcome>> DeliverAsync(
         IReadOnlyList<MembershipCertificate> renewals,
         IReadOnlyList<CertificateHolder> holders,
@@ -152,10 +154,13 @@ internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
     private MembershipCertificate? Open(ReadOnlySpan<byte> bytes, PeerId peer) =>
         MembershipCertificate.TryRead(bytes, client.Dialer.Namespace, out var certificate) && certificate.Peer == peer ? certificate : null;
 
-    /// <summary>Delivers the certificates to one node. Tries the node's own addresses, and then the first node as a relay.</summary>
+    /// <summary>
+    /// Delivers the certificates to one node. Tries the node's own addresses, and then uses the node to which the client is connected as a
+    /// relay.
+    /// </summary>
     private async Task<Receipt> VisitAsync(CertificateHolder node, IReadOnlyList<MembershipCertificate> renewals, CancellationToken stop)
     {
-        // A Unix path extends to the end of an address, so nothing can follow it.
+        // A Unix path extends to the end of an address, so no relay suffix can follow it.
         Multiaddr[] relayed = _entry.Address.TryFind(MultiaddrProtocol.Unix, out _)
             ? []
             : [Multiaddr.Parse($"{Endpoints.ToPeer(_entry.Address, _entry.Peer)}/p2p-circuit/p2p/{node.Peer}")];

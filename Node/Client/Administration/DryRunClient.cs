@@ -113,7 +113,7 @@ public sealed class DryRunClient
         return OfPurge(queue.Name, counts);
     }
 
-    /// <summary>Assesses the deletion of a queue: its messages, and the recurring publishes that would wait for it.</summary>
+    /// <summary>Assesses the deletion of a queue: its messages, and the recurring publishes that would lose their target queue.</summary>
     public async Task<Assessment> DeleteQueueAsync(string name, CancellationToken cancellationToken = default)
     {
         var purge = await PurgeQueueAsync(name, cancellationToken).ConfigureAwait(false);
@@ -160,7 +160,10 @@ public sealed class DryRunClient
             cancellationToken
         );
 
-    /// <summary>Assesses <see cref="GroupClient.RecoverAsync"/>: the member that would continue the group, and the queues concerned.</summary>
+    /// <summary>
+    /// Assesses <see cref="GroupClient.RecoverAsync"/>: the member from whose replica the group would continue, and the queues that may
+    /// lose their latest writes.
+    /// </summary>
     public Task<Assessment> RecoverGroupAsync(GroupId group, CancellationToken cancellationToken = default) =>
         ContinueGroupAsync(group, drops: false, cancellationToken);
 

@@ -40,8 +40,8 @@ public sealed class GroupClient
     /// Adds empty groups until the cluster has <paramref name="count"/> groups, and waits for them. Existing queues stay where they are.
     /// </summary>
     /// <param name="count">The total number of groups, including group 1.</param>
-    /// <param name="replicas">The voters of each new group: 3 or 5. It has fewer while the cluster has fewer nodes.</param>
-    /// <param name="timeout">The longest wait for the next group.</param>
+    /// <param name="replicas">The number of voters of each new group: 3 or 5. A group has fewer while the cluster has fewer nodes.</param>
+    /// <param name="timeout">The longest wait without progress. It starts again whenever another group is ready.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task GrowAsync(int count, int replicas, TimeSpan timeout, CancellationToken cancellationToken = default)
     {
@@ -60,13 +60,14 @@ public sealed class GroupClient
 
     /// <summary>
     /// Moves queues of a group to a new one, with their messages, leases and readers. Clients wait briefly, and then use the queues in the
-    /// new group. Keys stay in the old group. Afterwards, a transaction cannot have leases or keys of both groups.
+    /// new group. Keys stay in the old group. Afterwards, the leases that one transaction settles and the keys that it uses must all be in
+    /// the same group.
     /// </summary>
     /// <param name="group">The group.</param>
     /// <param name="options">Which queues move.</param>
     /// <param name="timeout">The longest time to wait for the copy to advance by one percent.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The new group, and its queues.</returns>
+    /// <returns>The new group, and the names of the queues that move to it.</returns>
     public async Task<(GroupId Group, IReadOnlyList<string> Queues)> SplitAsync(
         GroupId group,
         SplitOptions options,
@@ -109,7 +110,7 @@ public sealed class GroupClient
         }
     }
 
-    /// <summary>Cancels a split that is still copying, if there is one. Its queues do not move, and its group stays empty.</summary>
+    /// <summary>Cancels a split that is still copying, if there is one. Its queues do not move, and the new group stays empty.</summary>
     public Task CancelSplitAsync(CancellationToken cancellationToken = default) =>
         AskAsync(
             async admin =>
@@ -122,9 +123,9 @@ public sealed class GroupClient
         );
 
     /// <summary>Moves a group with its data to other members while it serves its clients, and keeps it there.</summary>
-    /// <param name="group">Any group except the first one.</param>
+    /// <param name="group">Any group except group 1.</param>
     /// <param name="members">
-    /// 3 or 5 running members. The first one is to become the leader. With an empty list, the cluster chooses the members again.
+    /// 3 or 5 running members. The first in the list is to become the leader. With an empty list, the cluster chooses the members again.
     /// </param>
     /// <param name="timeout">The longest time to wait.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -167,7 +168,7 @@ public sealed class GroupClient
     /// Writes that this replica never received are lost, and their offsets are given out again. The lost members must be stopped. Needs
     /// cluster level 5 (the version of the replicated behaviour).
     /// </summary>
-    /// <param name="group">Any group except the first one.</param>
+    /// <param name="group">Any group except group 1.</param>
     /// <param name="timeout">The longest time to wait.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The member from whose replica the group continues.</returns>

@@ -3,7 +3,7 @@ namespace Wetware.Client;
 /// <summary>What happens when one member connects to another. The numbers are sent to other nodes.</summary>
 internal enum LinkState : byte
 {
-    /// <summary>It was not probed, or is too slow to be judged.</summary>
+    /// <summary>The link was not probed, or is too slow to be judged.</summary>
     Unknown = 0,
 
     Up = 1,

@@ -24,7 +24,7 @@ public sealed class MemberClient
     private readonly bool _isForced;
 
     /// <param name="source">Provides the node.</param>
-    /// <param name="isForced">Whether critical effects are confirmed.</param>
+    /// <param name="isForced">Whether changes are carried out despite critical effects.</param>
     internal MemberClient(ISessionSource source, bool isForced = false)
     {
         _source = source;
@@ -32,8 +32,9 @@ public sealed class MemberClient
     }
 
     /// <summary>
-    /// Returns a client that confirms critical effects. Use it for a policy, a revocation or a removal that is meant to open the cluster to
-    /// everyone, end a majority, or give up the last copy of some data. A removal that would leave no running majority is still refused.
+    /// Returns a client whose changes are carried out despite critical effects. Use it for a policy, a revocation or a removal that is
+    /// meant to open the cluster to everyone, end a majority, or give up the last copy of some data. A removal that would leave no running
+    /// majority is still refused.
     /// </summary>
     public MemberClient Forced => new(_source, isForced: true);
 
@@ -99,7 +100,9 @@ public sealed class MemberClient
     /// <summary>
     /// Keeps a peer out of the cluster from now on; returns when that is replicated. Its connections end within seconds.
     /// </summary>
-    /// <param name="revocation">Signed by the cluster's authority, as <c>MembershipCertificate.Revoke</c> does.</param>
+    /// <param name="revocation">
+    /// A statement that names the peer, signed by the cluster's certificate authority. <c>MembershipCertificate.Revoke</c> creates it.
+    /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task RevokeAsync(ReadOnlyMemory<byte> revocation, CancellationToken cancellationToken = default) =>
         AskAsync(
@@ -135,7 +138,7 @@ public sealed class MemberClient
     /// <param name="text">The policy in TOML; empty for none, which needs <see cref="Forced"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">
-    /// The policy is invalid. Or the change would open the cluster, as an empty text does: then the reason is
+    /// The policy is invalid. Or the change would open the cluster to everyone, as an empty text does: then the reason is
     /// <see cref="FailureReason.Conflict"/>, and the message says who would gain which rights.
     /// </exception>
     public Task SetPolicyAsync(string text, CancellationToken cancellationToken = default) =>

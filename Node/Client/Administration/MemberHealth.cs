@@ -8,7 +8,9 @@ namespace Wetware.Client;
 /// <summary>What a member says about itself, and about its links to the others.</summary>
 internal sealed record MemberHealth(NodeId Node)
 {
-    /// <summary>Whether it has answered. If not, only its role and its certificate are known.</summary>
+    /// <summary>
+    /// Whether the member has answered the queried node, which collects the reports. If not, only its role and its certificate are known.
+    /// </summary>
     public bool HasAnswered { get; init; }
 
     /// <summary>Whether it is a member, as far as the queried node knows.</summary>

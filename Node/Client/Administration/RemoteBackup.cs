@@ -14,7 +14,9 @@ public sealed class RemoteBackup : IDisposable
     internal RemoteBackup(Backup.Client backup, ulong id, ulong index, long bytes) =>
         (_backup, Id, Index, Bytes) = (backup, id, index, bytes);
 
-    /// <summary>A hash of the content. Use it to continue an interrupted backup on the same node.</summary>
+    /// <summary>
+    /// A hash of the content. Pass it to <c>WetwareSession.OpenBackupAsync</c> to continue an interrupted backup on the same node.
+    /// </summary>
     public ulong Id { get; }
 
     /// <summary>The Raft log index of group 1 (the shard that every member replicates) in this copy.</summary>

@@ -5,11 +5,11 @@ public sealed record SplitOptions
 {
     /// <summary>
     /// The queues or partitions to move. Queues that are linked to them by dead-letter settings move too. If the list is empty, about half
-    /// of all queues move, except those that were used in a transaction with keys.
+    /// of all queues move, except those that were used in one transaction together with keys, because keys do not move.
     /// </summary>
     public IReadOnlyList<string> Queues { get; init; } = [];
 
-    /// <summary>The voters of the new group: 3 or 5.</summary>
+    /// <summary>The number of voters of the new group: 3 or 5.</summary>
     public int Replicas { get; init; } = 3;
 
     /// <summary>Whether to report which queues would move, without moving them.</summary>

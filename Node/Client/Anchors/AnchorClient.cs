@@ -14,7 +14,7 @@ public sealed class AnchorClient
 {
     private readonly Func<Anchor.Client> _root;
 
-    /// <param name="root">Returns the root anchor of the current node.</param>
+    /// <param name="root">Returns the root anchor of the node to which the session is connected at that moment.</param>
     internal AnchorClient(Func<Anchor.Client> root) => _root = root;
 
     /// <summary>The names directly below an anchor, in order. Below <c>/</c>, these are the nodes.</summary>
@@ -35,7 +35,7 @@ public sealed class AnchorClient
             cancellationToken
         );
 
-    /// <summary>Reads an anchor. The anchor of a node holds a session with that node.</summary>
+    /// <summary>Reads an anchor. The anchor of a node, <c>/&lt;peer id&gt;</c>, holds a session with that node.</summary>
     public Task<AnchorValue> LoadAsync(string path, CancellationToken cancellationToken = default) =>
         RpcFailures.TranslateAsync(
             async () =>

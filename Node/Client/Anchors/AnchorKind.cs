@@ -12,7 +12,7 @@ public enum AnchorKind
     /// <summary>A running program.</summary>
     Process,
 
-    /// <summary>Another capability.</summary>
+    /// <summary>A capability other than a program or a session, such as a channel.</summary>
     Capability,
 
     /// <summary>A session with the anchor's node.</summary>

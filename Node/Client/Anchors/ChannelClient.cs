@@ -23,7 +23,7 @@ public sealed class ChannelClient
     /// <summary>Creates a channel on the node of the session.</summary>
     /// <param name="items">The maximum number of values in the buffer, 0 to 65536. With 0, every send waits for a receiver.</param>
     /// <param name="bytes">
-    /// The maximum number of bytes in the buffer, including about a hundred for each value; 0 for the node's limit.
+    /// The maximum number of bytes in the buffer, including about a hundred bytes of overhead for each value; 0 for the node's limit.
     /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<RemoteChannel> MakeAsync(int items = 0, long bytes = 0, CancellationToken cancellationToken = default) =>

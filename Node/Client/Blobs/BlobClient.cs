@@ -7,9 +7,9 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// Stores and fetches blobs: files that are addressed by the hash of their content. Every node finds every blob, and each block is
-/// verified. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call, or if all nodes are
-/// lost.
+/// Stores and fetches blobs: files that are addressed by the hash of their content. A blob can be fetched through any node, wherever it is
+/// stored, and each block is verified against its hash. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the
+/// node refuses the call, or if all nodes are lost.
 /// </summary>
 public sealed class BlobClient
 {
@@ -86,7 +86,10 @@ public sealed class BlobClient
             cancellationToken
         );
 
-    /// <summary>Deletes a blob from all nodes. Returns whether it was pinned.</summary>
+    /// <summary>
+    /// Removes this account's pin, and deletes the blob from all nodes unless another account still pins it. Only an operator can delete a
+    /// blob that is not pinned. Returns whether the blob was pinned.
+    /// </summary>
     public Task<bool> RemoveAsync(Cid blob, CancellationToken cancellationToken = default) =>
         AskAsync(
             async blobs =>

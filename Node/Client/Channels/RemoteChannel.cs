@@ -90,7 +90,7 @@ public sealed class RemoteChannel : IDisposable
         );
 
     /// <summary>
-    /// Creates another reference to the channel, which allows only one of the operations. It must be disposed separately.
+    /// Creates another reference to the channel, which allows only the operations that <c>rights</c> names. It must be disposed separately.
     /// </summary>
     public Task<RemoteChannel> RestrictAsync(ChannelRights rights, CancellationToken cancellationToken = default) =>
         CallAsync(

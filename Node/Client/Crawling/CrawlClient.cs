@@ -40,8 +40,8 @@ public sealed class CrawlClient
     }
 
     /// <summary>
-    /// Starts a crawl with any number of start URLs besides those of the request. Fetching begins when all have arrived. If the list or a
-    /// call fails, the crawl is removed.
+    /// Starts a crawl with any number of start URLs besides those of the request. Fetching begins when all have arrived. If enumerating
+    /// <c>seeds</c> throws, or a call to the cluster fails, the crawl is removed.
     /// </summary>
     /// <returns>Its number.</returns>
     public async Task<ulong> StartWithAsync(

@@ -4,7 +4,7 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Remembers in which incarnation of the cluster a client learned each crawl's number and result offsets. A restore or recovery starts a
-/// new incarnation, in which these may mean something else. Safe for concurrent use.
+/// new incarnation, in which the same number or offset may refer to another crawl or result. Safe for concurrent use.
 /// </summary>
 internal sealed class KnownCrawls
 {

@@ -10,13 +10,13 @@ namespace Wetware.Client.Identity;
 /// </summary>
 internal static class IdentityFile
 {
-    /// <summary>The largest file of a key or a certificate. Either has a few hundred bytes.</summary>
+    /// <summary>The maximum size of a key file or a certificate file. A valid one has a few hundred bytes.</summary>
     private const int BytesMax = 64 << 10;
 
     /// <summary>Loads the key. Creates the file, and its folder, if they do not exist.</summary>
     /// <param name="path">The file.</param>
     /// <param name="kind">The kind of a new key.</param>
-    /// <param name="provider">The provider that holds the key.</param>
+    /// <param name="provider">The cryptography library that implements the key.</param>
     /// <exception cref="StorageException">The file cannot be used. It is never overwritten.</exception>
     public static PeerKey LoadOrCreate(string path, KeyKind kind = KeyKind.Ecdsa, CryptoProvider provider = CryptoProvider.Auto) =>
         Guard(path, () =>
@@ -48,7 +48,7 @@ internal static class IdentityFile
     /// <param name="path">The file of the key.</param>
     /// <param name="key">The key.</param>
     /// <param name="ns">The cluster's name.</param>
-    /// <returns>The new certificate; null if there is none.</returns>
+    /// <returns>The new certificate; null if there is no certificate file, or the key already has that certificate.</returns>
     /// <exception cref="FormatException">The file is damaged, or belongs to another peer or cluster.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">The file cannot be read.</exception>

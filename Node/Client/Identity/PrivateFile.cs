@@ -14,7 +14,7 @@ internal static class PrivateFile
     /// <summary>Writes a file, durably.</summary>
     public static void Write(string path, ReadOnlyMemory<byte> content) => AtomicFile.Write(path, file => file.Write(content.Span));
 
-    /// <summary>Creates the folder of a file if it does not exist. Only its owner can use it.</summary>
+    /// <summary>Creates the folder of a file if it does not exist. Only its owner can use a folder that this method creates.</summary>
     public static void CreateFolder(string file) => DiskSync.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(file)) ?? file);
 
     /// <summary>Opens a file with an exclusive lock that lasts as long as the stream. Creates the file if necessary.</summary>

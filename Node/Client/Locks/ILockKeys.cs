@@ -5,7 +5,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The operations on keys that locks need from a cluster. Tests connect it directly to the queues' state machine, with a fake clock.
+/// The operations on keys that locks need from a cluster. Tests connect it directly to a <c>QueueMachine</c>, with a fake clock.
 /// </summary>
 internal interface ILockKeys
 {
@@ -27,7 +27,10 @@ internal interface ILockKeys
     /// <inheritdoc cref="QueueCommands.QueryAsync(QueueQuery, CancellationToken)"/>
     Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken);
 
-    /// <summary>The changes of a group's keys, as from <see cref="KeyClient"/>.</summary>
+    /// <summary>
+    /// Watches the changes of a placement group's keys, as <see cref="KeyClient"/> does. A <c>window</c> other than the default is a hint
+    /// to the node: no change matters while at least <c>Ahead</c> holders or waiters precede the fencing token <c>Token</c>.
+    /// </summary>
     IAsyncEnumerable<KeyChange> WatchAsync(
         GroupId group,
         string prefix,

@@ -6,16 +6,17 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Acquires or renews the lease of a lock once for all attempts of a request. All attempts wait with the same ticket (the key that marks a
-/// place in the lock's queue). When the lock is granted, the renewal that starts the ticket's time to live also records the result. That
-/// renewal and the withdrawal of the ticket use the same idempotency key, so only one of them takes effect.
+/// Acquires or renews the lease of a lock only once, however often a request with an idempotency key is attempted. All attempts wait with
+/// the same ticket (the key that marks a place in the lock's queue). When the lock is granted, the renewal that starts the ticket's time to
+/// live also records the lease as the request's result. That renewal and the withdrawal of the ticket use the same idempotency key, so only
+/// one of them takes effect.
 /// </summary>
 internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupId group, string name, string key)
 {
     private readonly TicketStore _store = new(keys, group, name);
     private bool _hasCreated;
 
-    /// <summary>Whether the result is that of an earlier attempt.</summary>
+    /// <summary>Whether the returned lease is the recorded result of an earlier attempt.</summary>
     public bool IsReplayed { get; private set; }
 
     /// <summary>Acquires the lease. Returns null if the lock is not granted within <paramref name="wait"/>.</summary>
@@ -124,7 +125,8 @@ internal sealed class IdempotentLeases(ILockKeys keys, TimeProvider time, GroupI
     {
         var (isInDoubt, ticket) = (keeper.IsInDoubt, keeper.Ticket);
 
-        // Keep an earlier attempt's ticket if it holds the lock: it may have been confirmed so long ago that its record has expired.
+        // Keep an earlier attempt's ticket if it holds the lock: that attempt may have returned the lease so long ago that its idempotency
+        // record has expired.
         if (
             !_hasCreated
             && Ticket

@@ -35,11 +35,12 @@ public sealed class LeaderElection
         await _locks.GetHoldersAsync(Name, cancellationToken).ConfigureAwait(false) is [var leader, ..] ? leader : null;
 
     /// <summary>
-    /// The current leader, and then each new one; null while there is none. An observer that falls far behind skips some. It waits
-    /// through an outage of any length, and reports it to the logger of the node or client, or else to standard error.
+    /// The current leader, and then each new one; null while there is none. An observer that falls far behind skips some leaders. The
+    /// sequence waits through an outage of any length, and reports the outage to the logger of the node or client, or else to standard
+    /// error.
     /// </summary>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="WetwareException">The account may not read the election.</exception>
+    /// <exception cref="WetwareException">The account lacks the right to read the election's keys.</exception>
     public async IAsyncEnumerable<LockLease?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var outages = new OutageWait($"the observer of election '{Name}'", _store.Owner);

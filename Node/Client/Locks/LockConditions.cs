@@ -4,9 +4,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The locks that a transaction requires. Each is a condition on the revision of the holder's ticket, the key that stands for its claim. A
-/// renewal changes that revision too. So a transaction whose condition fails is sent again with the new revision, for as long as the ticket
-/// exists.
+/// The locks that a transaction requires. Each is a condition on the revision of the holder's ticket, the key that stands for its claim.
+/// The condition fails when the lock is lost, but also after each renewal, which changes the revision. So a transaction whose condition
+/// fails is sent again with the new revision, for as long as the ticket exists.
 /// </summary>
 internal sealed class LockConditions(ILockKeys keys)
 {
@@ -28,7 +28,10 @@ internal sealed class LockConditions(ILockKeys keys)
         return new Ticket(lease, Permits: 1, revision).Condition;
     }
 
-    /// <summary>Updates the condition on which a transaction has failed. Returns false if it has not failed on a lock.</summary>
+    /// <summary>
+    /// Replaces the failed lock condition of a transaction by one with the ticket's current revision, so that the transaction can be sent
+    /// again. Returns false if the transaction has not failed on a lock condition.
+    /// </summary>
     /// <exception cref="WetwareException">The lock is lost, or no quorum answered. The transaction had no effect.</exception>
     public async ValueTask<bool> TryUpdateAsync(QueueReply reply, List<QueueOperation> operations, CancellationToken cancellationToken)
     {

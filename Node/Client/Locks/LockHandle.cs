@@ -39,7 +39,7 @@ public sealed class LockHandle : ILockHandle
     internal TicketKeeper Keeper { get; }
 
     /// <summary>Cancels <see cref="Lost"/>, and passes the lock to the next waiter.</summary>
-    /// <param name="cancellationToken">Stops waiting. The lock is then released, or expires.</param>
+    /// <param name="cancellationToken">Stops waiting. The release may still take effect; otherwise the lock expires.</param>
     /// <returns>False if the lock had expired or was released before.</returns>
     /// <exception cref="Core.WetwareException">No quorum answered. The lock expires.</exception>
     public Task<bool> ReleaseAsync(CancellationToken cancellationToken = default) => RemoveAsync(cancellationToken).AsTask();

@@ -19,8 +19,8 @@ public sealed record LockOptions
     public TimeSpan TimeToLive { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// How many can hold the lock at a time. With more than 1, it is a counting semaphore. If callers disagree, the smallest number among
-    /// the holders and the earlier waiters applies.
+    /// How many can hold the lock at a time. With more than 1, it is a counting semaphore. If callers pass different numbers, each caller
+    /// is limited by the smallest among its own and those of the holders and waiters ahead of it.
     /// </summary>
     public int Permits { get; init; } = 1;
 

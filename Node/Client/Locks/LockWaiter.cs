@@ -103,11 +103,12 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     }
 
     /// <summary>
-    /// Removes a ticket, but waits only briefly for the answer. The removal continues in the background until the ticket has expired.
+    /// Removes a ticket, but waits only briefly for the answer. The removal continues in the background, at most until the ticket has
+    /// expired.
     /// </summary>
     /// <param name="id">The ticket.</param>
     /// <param name="timeToLive">The ticket's time to live, after which a removal is pointless.</param>
-    /// <param name="stop">Ends the wait, and not the attempt.</param>
+    /// <param name="stop">Ends the wait, but not the removal.</param>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask WithdrawAsync(string id, TimeSpan timeToLive, CancellationToken stop)
     {
@@ -122,7 +123,7 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
         }
     }
 
-    /// <summary>Returns false if the wait is over or the ticket is lost.</summary>
+    /// <summary>Waits until the keeper's ticket holds the lock. Returns false if the wait times out or the ticket is lost.</summary>
     public async Task<bool> AwaitGrantAsync(TicketKeeper keeper, CancellationToken timeout, CancellationToken cancellationToken)
     {
         // The timeout does not apply to listing the tickets, so a free lock is acquired even with a wait of zero.

@@ -9,12 +9,13 @@ namespace Wetware.Client;
 
 /// <summary>
 /// The place of a holder or waiter in the order of a lock: the key <c>locks/NAME/ID</c>, with a time to live. The revision that created the
-/// key is its place and its fencing token. The value is <c>TOKEN PERMITS MILLISECONDS OWNER</c>, where a token of 0 stands for the revision
-/// of the key. Clients of all releases share this format.
+/// key is its place and its fencing token. The value is <c>TOKEN PERMITS MILLISECONDS OWNER</c>, where a token of 0 stands for the current
+/// revision of the key. A new ticket has 0, because its revision is not known before the commit. Clients of all releases share this format.
 /// </summary>
 /// <remarks>
-/// Invariant: a ticket that is gone never returns, because each renewal expects a revision. So the number of tickets ahead of a given
-/// ticket can only fall, and a ticket that holds the lock keeps it for as long as the ticket exists.
+/// Invariant: a ticket that is gone never returns, because each renewal is conditional on the key's last revision, and so fails if the key
+/// is gone. So the number of tickets ahead of a given ticket can only fall, and a ticket that holds the lock keeps it for as long as the
+/// ticket exists.
 /// </remarks>
 /// <param name="Lease">The public view of the ticket.</param>
 /// <param name="Permits">The most concurrent holders that this ticket allows, including itself.</param>

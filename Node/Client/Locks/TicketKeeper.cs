@@ -32,7 +32,7 @@ internal sealed class TicketKeeper
 
     /// <param name="store">The tickets of the lock.</param>
     /// <param name="ticket">A stored ticket.</param>
-    /// <param name="sent">The timestamp from before it was sent.</param>
+    /// <param name="sent">A timestamp taken before the command that stored or last renewed the ticket was sent.</param>
     /// <param name="time">The clock.</param>
     public TicketKeeper(TicketStore store, Ticket ticket, long sent, TimeProvider time)
     {

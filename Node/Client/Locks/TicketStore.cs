@@ -104,8 +104,8 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
         ListAsync(0, 0, cancellationToken);
 
     /// <summary>
-    /// Lists at least the ticket with <paramref name="token"/> and the <paramref name="ahead"/> tickets before it; all tickets if these are
-    /// 0.
+    /// Lists at least the ticket with <paramref name="token"/> and the <paramref name="ahead"/> tickets before it; all tickets if both
+    /// arguments are 0.
     /// </summary>
     public async Task<(Dictionary<string, Ticket> Tickets, ulong From)> ListAsync(
         ulong token,
@@ -188,7 +188,7 @@ internal sealed class TicketStore(ILockKeys keys, GroupId group, string name)
             && only.Key.Span.SequenceEqual(key.Written.Span);
     }
 
-    /// <summary>The result of a command's last operation. It returns the command to its pool.</summary>
+    /// <summary>The result of a command's last operation. This method also returns the command to its pool.</summary>
     private OperationResult ResultOf(PooledCommand command, QueueStatus status)
     {
         var result = status == QueueStatus.Ok ? command.Outcomes[^1] : throw QueueFailures.Explain(status, Prefix);

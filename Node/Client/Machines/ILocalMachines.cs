@@ -3,7 +3,8 @@ using Wetware.Protocol;
 namespace Wetware.Client;
 
 /// <summary>
-/// The state machine service of a node in this process. It checks and fails like a remote call, but without encoding an RPC message.
+/// The state machine service of a node in this process. A call passes the same checks and fails in the same ways as a remote call, but
+/// encodes no RPC message.
 /// </summary>
 internal interface ILocalMachines
 {

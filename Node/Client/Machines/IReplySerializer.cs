@@ -10,6 +10,6 @@ public interface IReplySerializer
     /// Returns the serializer that reads the replies to an <see cref="IReturns{TResult}"/>; null to use this serializer. Called before each
     /// request.
     /// </summary>
-    /// <exception cref="NotSupportedException">It does not know the type.</exception>
+    /// <exception cref="NotSupportedException">The serializer does not know the reply type.</exception>
     IPayloadSerializer<TResult>? ForReply<TResult>();
 }

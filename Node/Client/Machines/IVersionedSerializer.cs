@@ -2,7 +2,7 @@ namespace Wetware.Client;
 
 /// <summary>
 /// A serializer of commands that knows the versions of its machine. A command carries its version, and is refused until the machine has
-/// switched to it. <see cref="IPayloadSerializer{T}.Serialize"/> writes a command in that version. Safe for concurrent use.
+/// switched to that version. <see cref="IPayloadSerializer{T}.Serialize"/> writes a command in that version. Safe for concurrent use.
 /// </summary>
 public interface IVersionedSerializer<T> : IPayloadSerializer<T>
 {

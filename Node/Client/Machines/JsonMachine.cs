@@ -22,7 +22,8 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     private MachineContext? _context;
 
     /// <summary>
-    /// All of the machine's state. The machine fails to start if it, or this object, has a field that JSON would not restore.
+    /// All of the machine's state. The machine fails to start if the state has a field that JSON would not restore, or if the machine's
+    /// class has a mutable field outside this property.
     /// </summary>
     public TState State { get; protected set; } = new();
 
@@ -45,8 +46,8 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     public abstract TReply Query(TQuery query);
 
     /// <summary>
-    /// Hashes the JSON of the state, ignoring the order of items and properties with default values. That takes as long as a snapshot, so a
-    /// machine with a large state should keep a hash of its own, or return null.
+    /// Hashes the JSON of the state, without properties that have default values, and regardless of the order of items. Hashing takes as
+    /// long as a snapshot, so a machine with a large state should keep a hash of its own, or return null.
     /// </summary>
     public virtual ulong? Digest() => JsonDigest.Of(State, Json.State) - Json.InitialDigest;
 
@@ -87,8 +88,8 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     protected virtual void OnTimer(string timer) { }
 
     /// <summary>
-    /// Called for the log entry at which the replicas switch from version <paramref name="former"/>, which is 0 at first, to the version in
-    /// the context.
+    /// Called for the log entry at which the replicas switch from version <paramref name="former"/> to the version in the context. For a
+    /// new machine, the former version is 0.
     /// </summary>
     protected virtual void OnVersion(int former) { }
 

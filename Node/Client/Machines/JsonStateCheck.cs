@@ -8,8 +8,8 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Finds the fields of a <see cref="JsonMachine{TState, TCommand, TQuery, TReply}"/> that a snapshot would lose. Without this check, the
-/// loss would show only after the first snapshot, long after the rollout. It reads declarations, so it cannot see into converters or
-/// hand-written accessors.
+/// loss would show only after the first snapshot, long after the rollout. The check reads only declarations, so it cannot see into
+/// converters or hand-written accessors.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Trimmed)]

@@ -53,12 +53,17 @@ public sealed class MachineClient : IMachineClient
     }
 
     /// <summary>Switches a machine with <see cref="MachineRegistration.HoldUpgrade"/> to the version that all its replicas have.</summary>
-    /// <remarks>Older builds cannot run it afterwards. Without a newer version, nothing changes. Needs the right <c>member-admin.change</c>.</remarks>
+    /// <remarks>
+    /// Older builds of the application cannot run the machine afterwards. Without a newer version, nothing changes. Needs the right
+    /// <c>member-admin.change</c>.
+    /// </remarks>
     /// <exception cref="WetwareException">The machine is unknown, or a replica has an older build or does not work.</exception>
     public Task UpgradeAsync(string name, CancellationToken cancellationToken = default) =>
         ChangeAsync(MachineChange.Upgrade, name, "", cancellationToken);
 
-    /// <summary>Gives a machine a new name. The former one works too, for calls and registrations, until it is removed.</summary>
+    /// <summary>
+    /// Gives a machine a new name. The former name keeps working, for calls and registrations, until it is passed to <c>RemoveAsync</c>.
+    /// </summary>
     /// <remarks>Needs the right <c>member-admin.change</c>.</remarks>
     /// <exception cref="WetwareException">The machine is unknown or still has a former name, or the new name is taken.</exception>
     public Task RenameAsync(string name, string newName, CancellationToken cancellationToken = default) =>
@@ -71,7 +76,8 @@ public sealed class MachineClient : IMachineClient
         ChangeAsync(MachineChange.Remove, name, "", cancellationToken);
 
     /// <summary>
-    /// Declares all past differences between the replicas of a machine harmless, and restarts their checksums. It changes no state.
+    /// Declares all past differences between the replicas of a machine harmless, and resets the running checksums that they compare to
+    /// detect divergence. It does not repair or change the machine's state.
     /// </summary>
     /// <remarks>Needs the right <c>member-admin.change</c>.</remarks>
     /// <exception cref="WetwareException">The machine is unknown, or has no quorum.</exception>

@@ -8,8 +8,8 @@ namespace Wetware.Client;
 /// Sends requests to one state machine, in one incarnation of the cluster (until it is restored or recovered). Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// The reply to a batch can be large. So the command session, in which the cluster keeps replies for retries, has only as many slots as
-/// there can be batches in flight.
+/// The reply to a batch of commands can be large. So the command session, in which the cluster keeps replies for retries, has only as many
+/// slots as there can be batches in flight.
 /// </remarks>
 internal sealed class MachineSender(PinnedSession source, string name, bool isStale)
     : CommandSender<MachineStatus>(new MachineTarget(source, name, isStale), group: default, MachineBatcher.InFlightMax)

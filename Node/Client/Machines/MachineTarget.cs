@@ -8,10 +8,10 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// Delivers the requests for one state machine to the current node of a session: by RPC, or directly if the node is in this process. Safe
-/// for concurrent use.
+/// Delivers the requests for one state machine to the node to which a session is connected at that moment: by RPC, or directly if the node
+/// is in this process. Safe for concurrent use.
 /// </summary>
-/// <param name="source">The nodes.</param>
+/// <param name="source">Provides the connected node, and another one if that node is lost.</param>
 /// <param name="name">The name of the machine. The node finds the Raft group that runs it.</param>
 /// <param name="isStale">Whether a replica answers queries from its own state, which may be out of date.</param>
 internal sealed class MachineTarget(PinnedSession source, string name, bool isStale) : ICommandTarget

@@ -33,7 +33,8 @@ public sealed class RemoteMachine : IRemoteMachine
     /// <param name="command">Copied before this method returns. Concurrent commands can take effect in any order.</param>
     /// <param name="cancellationToken">Ends the wait. The command may still take effect.</param>
     /// <exception cref="WetwareException">
-    /// The machine is unknown, has stopped or has rejected the command, the command is too large or not granted, or no quorum answered.
+    /// The machine is unknown, has stopped or has rejected the command, the command is too large, the session lacks the right to send it,
+    /// or no quorum answered.
     /// </exception>
     public ValueTask<byte[]> ExecuteAsync(ReadOnlySpan<byte> command, CancellationToken cancellationToken = default) =>
         ReturnReplyAsync(Begin(command, CommandTag.Plain, cancellationToken), cancellationToken);

@@ -5,8 +5,8 @@ namespace Wetware.Client;
 
 /// <summary>
 /// The base class of a state machine with typed commands. A command that its serializer cannot read fails before it enters the log. If a
-/// build cannot read a command that is already in the log, its replica stops at that command. See <see cref="IReplicatedMachine"/> for the
-/// rules.
+/// build of the application cannot read a command that is already in the log, its replica stops at that command. See
+/// <see cref="IReplicatedMachine"/> for the rules.
 /// </summary>
 /// <param name="contract">Its serializers.</param>
 public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContract<TCommand, TQuery, TReply> contract)
@@ -74,7 +74,8 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
         }
         catch (Exception failure) when (context.RejectsBadReplies && failure is not OutOfMemoryException)
         {
-            // JSON has no NaN, for example. The text of the exception is left out, because it can differ between replicas.
+            // Serializing can fail, for example, because JSON has no NaN. The text of the exception is left out, because it can differ
+            // between replicas.
             context.RejectReply($"it took effect, but its reply cannot be serialized ({failure.GetType().Name})");
         }
     }

@@ -7,9 +7,10 @@ using Wetware.Core.Identity;
 namespace Wetware.Client.Net;
 
 /// <summary>
-/// The challenge of a login and its answer, a signed envelope of domain <c>ww.auth</c> and payload type <c>de ea</c>. A challenge consists
-/// of 32 random bytes, the connection's channel binding (a hash of both TLS certificates), the server's peer id and its namespace. So an
-/// answer for one server or connection is invalid for another one that forwarded the challenge.
+/// Creates and checks the challenge of a login, and its answer. The answer is a signed envelope with the domain <c>ww.auth</c> and payload
+/// type <c>de ea</c>. A challenge consists of 32 random bytes, the connection's channel binding (a hash of both TLS certificates), the
+/// server's peer id and its namespace. So a malicious server cannot forward another server's challenge to a client, and then log in there
+/// with the client's answer.
 /// </summary>
 internal static class AuthEnvelope
 {

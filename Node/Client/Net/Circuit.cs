@@ -29,7 +29,7 @@ internal sealed class Circuit : SequentialStream
     /// <summary>Asks a relay to connect to a peer.</summary>
     /// <param name="relay">The relay. The caller still owns it.</param>
     /// <param name="peer">The peer to reach.</param>
-    /// <param name="owned">Disposed of with the stream.</param>
+    /// <param name="owned">The connection to the relay, if the stream is to dispose of it; otherwise null.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="RpcException">The relay refused the call, or could not reach the peer.</exception>
     public static async Task<Circuit> OpenAsync(

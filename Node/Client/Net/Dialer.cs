@@ -26,7 +26,10 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// </summary>
     public LevelGate Gate { get; init; } = new(Protocol.Release.Current);
 
-    /// <summary>Reads a renewed certificate of the key. Called before each connection, and now and then while one is open.</summary>
+    /// <summary>
+    /// Loads a renewed membership certificate into <c>Key</c>, if there is one. Called before each connection, and now and then while one
+    /// is open.
+    /// </summary>
     public Action ReloadCertificate { get; init; } = static () => { };
 
     /// <summary>Creates the quota for the memory that the peer of a new connection can take; null for the default.</summary>
@@ -43,7 +46,7 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>Opens the connections in a test cluster; otherwise null.</summary>
     public INetwork? Network { get; init; }
 
-    /// <summary>The services that a node should have.</summary>
+    /// <summary>The names of services that this side would like a node to offer. <c>Prefers</c> tests a node for them.</summary>
     public IReadOnlyList<string> PreferredServices { get; init; } = [];
 
     /// <summary>Whether a node has the <see cref="PreferredServices"/>.</summary>

@@ -42,7 +42,7 @@ internal static class Endpoints
         return address;
     }
 
-    /// <summary>Reads an address that a node advertises. One behind a relay need not end with the node's own id.</summary>
+    /// <summary>Reads an address that a node advertises. A relayed address need not end with the node's own id.</summary>
     /// <exception cref="WetwareOptionsException">The address is malformed, or others cannot dial it.</exception>
     public static Multiaddr ParseAdvertised(string text)
     {

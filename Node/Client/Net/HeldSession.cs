@@ -11,8 +11,8 @@ namespace Wetware.Client.Net;
 internal sealed class HeldSession : IDisposable
 {
     /// <summary>
-    /// The largest size of a session without its capabilities, in bytes. It contains the node's names and further services. Larger ones are
-    /// rejected.
+    /// The largest size of a session without its capabilities, in bytes. These bytes hold the node's names and the list of further
+    /// services. A larger session is rejected.
     /// </summary>
     private const long BytesMax = 64 << 10;
 

@@ -11,12 +11,12 @@ internal interface ITlsProvider : IDisposable
     /// <summary>The certificate of this side in DER.</summary>
     byte[] Certificate { get; }
 
-    /// <summary>Secures a dialed socket, and owns it.</summary>
+    /// <summary>Secures a dialed socket, and takes ownership of it.</summary>
     Task<FrameTransport> ConnectAsync(StreamSocket socket, string name, PeerCheck check, CancellationToken cancellationToken);
 
-    /// <summary>Secures a stream as the client, and owns it.</summary>
+    /// <summary>Secures a stream as the client, and takes ownership of it.</summary>
     Task<FrameTransport> ConnectAsync(Stream stream, string name, PeerCheck check, CancellationToken cancellationToken);
 
-    /// <summary>Secures an accepted socket, and owns it.</summary>
+    /// <summary>Secures an accepted socket, and takes ownership of it.</summary>
     Task<FrameTransport> AcceptAsync(StreamSocket socket, PeerCheck check, CancellationToken cancellationToken);
 }

@@ -6,7 +6,7 @@ namespace Wetware.Client.Net;
 
 /// <summary>TLS implemented by BouncyCastle, without session resumption.</summary>
 /// <param name="certificate">The certificate of this side in DER.</param>
-/// <param name="key">The certificate's key, from the managed provider; owned.</param>
+/// <param name="key">The certificate's private key, created by <c>CryptoProvider.Managed</c>. This object disposes of it.</param>
 internal sealed class ManagedTls(byte[] certificate, P256Key key) : ITlsProvider
 {
     public byte[] Certificate => certificate;

@@ -18,7 +18,7 @@ internal static class NodeCredentials
     /// </summary>
     /// <param name="credentials">The node's certificate, then the successions of the authority.</param>
     /// <param name="node">The peer that has proved its id.</param>
-    /// <param name="authority">The key that has signed the client's certificate.</param>
+    /// <param name="authority">The id of the authority's key that has signed the client's certificate.</param>
     /// <param name="ns">The cluster's name.</param>
     public static bool Prove(PointerListReader<DataReader> credentials, PeerId node, PeerId authority, string ns)
     {

@@ -6,8 +6,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client.Net;
 
 /// <summary>What a node tells each of its clients, so that they can continue when it fails.</summary>
-/// <param name="Leader">The leader that the node knows.</param>
-/// <param name="Leads">Whether the node itself is the leader.</param>
+/// <param name="Leader">The leader of group 1 (the Raft group of all members); none if the node knows no leader, or cannot serve.</param>
+/// <param name="Leads">Whether the node itself is that leader.</param>
 /// <param name="LeadsOthers">Whether the node leads a placement group (a shard) other than group 1.</param>
 /// <param name="Clusters">The id of the node's cluster, followed by the ids of the earlier clusters from which it was recovered.</param>
 /// <param name="Nodes">Some nodes of its cluster.</param>

@@ -3,16 +3,16 @@ using Wetware.Core.Identity;
 namespace Wetware.Client.Net;
 
 /// <summary>
-/// The TLS certificate of this side. When the peer gets another membership certificate, new connections present a new TLS certificate that
-/// contains it. Safe for concurrent use.
+/// The TLS certificate of this side. When this side's key gets another membership certificate, new connections present a new TLS
+/// certificate that contains that membership certificate. Safe for concurrent use.
 /// </summary>
-/// <param name="key">The peer's key; owned.</param>
+/// <param name="key">The key that identifies this side. This object disposes of it.</param>
 /// <param name="make">Creates a provider with a new TLS certificate for the key.</param>
 internal sealed class OwnCertificate(PeerKey key, Func<PeerKey, ITlsProvider> make) : IDisposable
 {
     private readonly Lock _lock = new();
 
-    /// <summary>All certificates so far. Handshakes may still use the earlier ones.</summary>
+    /// <summary>The providers of all TLS certificates so far. Handshakes in progress may still use the earlier ones.</summary>
     private readonly List<ITlsProvider> _made = [];
     private ReadOnlyMemory<byte> _membership;
 

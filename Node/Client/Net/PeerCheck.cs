@@ -20,7 +20,7 @@ internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertif
     /// <summary>The peer, after its identity has been proved.</summary>
     public PeerId Peer { get; private set; } = PeerId.None;
 
-    /// <summary>The certificate in DER.</summary>
+    /// <summary>The other side's TLS certificate in DER.</summary>
     public byte[] Certificate { get; private set; } = [];
 
     /// <summary>Why the certificate was rejected; null if it was not.</summary>
@@ -43,7 +43,9 @@ internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertif
 
     /// <summary>Ends the check, after <see cref="IsBelieved"/>.</summary>
     /// <param name="selected">The application protocol of the handshake.</param>
-    /// <exception cref="AuthenticationException">The peer is not proved, or has selected another protocol.</exception>
+    /// <exception cref="AuthenticationException">
+    /// The peer's certificate was missing or rejected, or the peer has selected another protocol.
+    /// </exception>
     public void Finish(ReadOnlySpan<byte> selected)
     {
         HasOtherProtocol = !selected.SequenceEqual(protocol);

@@ -23,7 +23,7 @@ internal sealed class RemoteNode : IAsyncDisposable
     private readonly PeerConnection _secured;
     private readonly Guide.Client _guide;
 
-    /// <summary>The last certificate of this side that the node has been shown.</summary>
+    /// <summary>The last membership certificate of this side that the node has been shown.</summary>
     private ReadOnlyMemory<byte> _shown;
 
     private RemoteNode(
@@ -147,7 +147,8 @@ internal sealed class RemoteNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// Logs in again over the same connection. The new session has its own executor (the capability that runs programs) and its own budget.
+    /// Logs in again over the same connection. The new session has its own executor (the capability that runs programs) and its own count
+    /// towards the limit on running programs.
     /// </summary>
     /// <param name="request">The account to log in as, and the subset of its rights that the session gets.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -181,7 +182,9 @@ internal sealed class RemoteNode : IAsyncDisposable
         return NodeDirections.Read((await answer.ConfigureAwait(false)).Directions);
     }
 
-    /// <summary>Ends the connection. The garbage collector frees the session, because calls may be reading it.</summary>
+    /// <summary>
+    /// Ends the connection. The session is not disposed but left to the garbage collector, because calls may still be reading it.
+    /// </summary>
     public ValueTask CloseAsync() => _connection.DisposeAsync();
 
     private static string GuessRefusal(Dialer dialer) =>
@@ -303,7 +306,7 @@ internal sealed class RemoteNode : IAsyncDisposable
 
     public ValueTask DisposeAsync() => DisposeAsync(reason: null);
 
-    /// <param name="reason">The message with which the calls in progress fail; null for that of the connection.</param>
+    /// <param name="reason">The message with which the calls in progress fail; null for the connection's default message.</param>
     public async ValueTask DisposeAsync(string? reason)
     {
         if (reason is not null)

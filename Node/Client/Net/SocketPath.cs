@@ -2,7 +2,9 @@ using System.Net.Sockets;
 
 namespace Wetware.Client.Net;
 
-/// <summary>The path of a Unix socket. In an address it starts with a slash, also before a drive: <c>/unix/C:/run/ww</c>.</summary>
+/// <summary>
+/// The path of a Unix socket. In an address it starts with a slash, even if a Windows drive letter follows: <c>/unix/C:/run/ww</c>.
+/// </summary>
 internal static class SocketPath
 {
     /// <summary>The error message for a path for which <see cref="ToEndPoint"/> returns null.</summary>

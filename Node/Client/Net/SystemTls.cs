@@ -7,8 +7,10 @@ using Wetware.Rpc.Transport;
 
 namespace Wetware.Client.Net;
 
-/// <summary>The operating system's TLS. A resumed session contains the certificates of its first handshake, which are checked again.</summary>
-/// <param name="own">The certificate of this side with its key; owned.</param>
+/// <summary>
+/// The operating system's TLS. A resumed session contains the certificates of its first handshake, which are checked again.
+/// </summary>
+/// <param name="own">The certificate of this side with its private key. This object disposes of it.</param>
 internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
 {
     private readonly SslStreamCertificateContext _context = SslStreamCertificateContext.Create(

@@ -10,8 +10,8 @@ namespace Wetware.Client.Net;
 
 /// <summary>
 /// TLS 1.3 in which both sides prove their peer ids, as in libp2p's TLS specification. The application protocol, on which both must agree,
-/// contains this protocol's name, its major version and the cluster's namespace, so clusters do not mix. The provider of the key
-/// also provides TLS.
+/// contains this protocol's name, its major version and the cluster's namespace, so clusters do not mix. The cryptography provider of this
+/// side's key (the system's or the managed one) also implements TLS.
 /// </summary>
 internal sealed class TlsSecurity : IConnectionSecurity
 {
@@ -32,12 +32,13 @@ internal sealed class TlsSecurity : IConnectionSecurity
     private readonly IAdmission _admission;
 
     /// <param name="key">
-    /// The key that identifies this side. The constructor creates a certificate for it, with a key that exists in memory only.
+    /// The key that identifies this side. The constructor creates a TLS certificate for it. That certificate has a separate key, which
+    /// exists in memory only.
     /// </param>
     /// <param name="ns">The cluster's name.</param>
     /// <param name="clock">The clock for the validity of certificates.</param>
     /// <param name="admission">Decides which peers are accepted; null for all.</param>
-    /// <exception cref="WetwareOptionsException">The key is from the system's provider, which has no TLS 1.3.</exception>
+    /// <exception cref="WetwareOptionsException">The key is from the system's provider, and this system has no TLS 1.3.</exception>
     public TlsSecurity(PeerKey key, string ns, TimeProvider clock, IAdmission? admission = null)
         : this(key, own => NewProvider(own, clock.GetUtcNow()), ns, clock, admission)
     {

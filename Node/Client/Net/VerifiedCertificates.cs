@@ -5,8 +5,8 @@ using Wetware.Core.Identity;
 namespace Wetware.Client.Net;
 
 /// <summary>
-/// Verifies the TLS certificates of peers, and remembers recent ones: their two signatures cost more than a resumed handshake. It keeps
-/// only what follows from a certificate's bytes, never whether its peer is let in. Safe for concurrent use.
+/// Verifies the TLS certificates of peers, and remembers recent ones: checking the two signatures in a certificate costs more than a
+/// resumed handshake. It keeps only what follows from a certificate's bytes, never whether its peer is let in. Safe for concurrent use.
 /// </summary>
 internal sealed class VerifiedCertificates(TimeProvider clock, CryptoProvider provider)
 {

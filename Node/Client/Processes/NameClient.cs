@@ -5,8 +5,8 @@ namespace Wetware.Client;
 
 /// <summary>
 /// The cluster-wide registry of process names. A name is unique within its environment (a namespace for names), and is removed when its
-/// process ends. The empty environment is <c>default</c>. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if
-/// the node refuses the call or has no quorum.
+/// process ends. An empty string stands for the environment <c>default</c>. Safe for concurrent use. Every method throws
+/// <see cref="WetwareException"/> if the node refuses the call or has no quorum.
 /// </summary>
 public sealed class NameClient
 {

@@ -32,7 +32,9 @@ public sealed class ProcessClient
     internal ProcessClient(Executor.Client executor)
         : this(() => executor) { }
 
-    /// <param name="executor">Returns the executor (the capability that starts programs) of the current node.</param>
+    /// <param name="executor">
+    /// Returns the executor (the capability that starts programs) of the node to which the session is connected at that moment.
+    /// </param>
     internal ProcessClient(Func<Executor.Client> executor) => _executor = executor;
 
     /// <summary>Starts a program.</summary>

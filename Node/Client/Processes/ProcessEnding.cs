@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>How a program ended. The numbers are those of the schema.</summary>
+/// <summary>How a program ended. The numbers are those of the Cap'n Proto schema.</summary>
 public enum ProcessEnding
 {
     /// <summary>It ended by itself, with its own exit code.</summary>

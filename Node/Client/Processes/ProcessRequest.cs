@@ -1,13 +1,13 @@
 namespace Wetware.Client;
 
 /// <summary>How to run a program.</summary>
-/// <param name="Arguments">Its arguments. The content id of its bytecode precedes them.</param>
+/// <param name="Arguments">Its arguments. The node puts the content id of the bytecode before them, as argument 0.</param>
 public sealed record ProcessRequest(params IReadOnlyList<string> Arguments)
 {
     /// <summary>Its environment variables.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>The name of the engine, such as <c>managed</c>; empty for the default of the node.</summary>
+    /// <summary>The name of the WebAssembly engine, such as <c>managed</c>; empty for the default of the node.</summary>
     public string Engine { get; init; } = "";
 
     /// <summary>
@@ -23,8 +23,8 @@ public sealed record ProcessRequest(params IReadOnlyList<string> Arguments)
     public WetwareSession? Session { get; init; }
 
     /// <summary>
-    /// The services that the program can request over its socket, by their names in <see cref="ServiceNames"/>. <see cref="Session"/> must
-    /// have them. With <see cref="ServiceNames.Processes"/>, the program gets an executor that starts its children.
+    /// The services that the program can call by RPC over the socket that the node gives it, by their names in <see cref="ServiceNames"/>.
+    /// <see cref="Session"/> must have them. With <see cref="ServiceNames.Processes"/>, the program can start child programs.
     /// </summary>
     public IReadOnlyList<string> Grant { get; init; } = [];
 

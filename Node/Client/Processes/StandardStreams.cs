@@ -5,7 +5,8 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// Serves the caller's streams to a program. This object owns the references until the request has been sent; then the program's node does.
+/// Serves the caller's streams to a program. This object owns the capabilities for these streams until the request has been sent; then the
+/// program's node does.
 /// </summary>
 internal sealed class StandardStreams : IDisposable
 {
@@ -40,7 +41,7 @@ internal sealed class StandardStreams : IDisposable
 
     private sealed class Source(Stream stream) : ByteSource.IServer
     {
-        // The size of a part of a large read. It limits the memory that the node can make this process use.
+        // The maximum number of bytes that one read returns. It limits the memory that the node can make this process use.
         private const int PieceBytes = 256 << 10;
 
         public async ValueTask ReadAsync(CallContext<ByteSource.ReadParams.Reader, ByteSource.ReadResults.Builder> call)

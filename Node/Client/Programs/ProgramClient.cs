@@ -22,7 +22,7 @@ public sealed class ProgramClient
     /// program has the name.
     /// </summary>
     /// <param name="spec">The program.</param>
-    /// <param name="bytecode">Its module; empty for <see cref="ProgramSpec.Module"/>.</param>
+    /// <param name="bytecode">Its module; empty to use the blob that <see cref="ProgramSpec.Module"/> names.</param>
     /// <param name="cancellationToken">Stops waiting. The program may have been stored.</param>
     public Task StartAsync(ProgramSpec spec, ReadOnlyMemory<byte> bytecode = default, CancellationToken cancellationToken = default)
     {
@@ -33,7 +33,7 @@ public sealed class ProgramClient
     /// <summary>Changes a program, and restarts all its instances. They keep their folders.</summary>
     /// <param name="name">The program.</param>
     /// <param name="change">Returns the new specification. It is called again after a concurrent update, or a lost answer.</param>
-    /// <param name="bytecode">A new module; empty for <see cref="ProgramSpec.Module"/>.</param>
+    /// <param name="bytecode">A new module; empty to use the blob that <see cref="ProgramSpec.Module"/> names.</param>
     /// <param name="cancellationToken">Stops waiting. The program may have been changed.</param>
     public Task UpdateAsync(
         string name,
@@ -46,7 +46,9 @@ public sealed class ProgramClient
         return ReplaceAsync(name, change, bytecode, adopts: false, cancellationToken);
     }
 
-    /// <summary>Makes an operator the owner of a program, and restarts it with the rights of that account.</summary>
+    /// <summary>
+    /// Makes the caller, who must be an operator, the owner of a program, and restarts the program with the rights of that account.
+    /// </summary>
     public Task AdoptAsync(string name, CancellationToken cancellationToken = default) =>
         ReplaceAsync(name, static spec => spec, default, adopts: true, cancellationToken);
 

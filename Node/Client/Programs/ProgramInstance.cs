@@ -5,7 +5,7 @@ namespace Wetware.Client;
 /// <summary>One instance of a detached program (a program that the cluster keeps running), as its node has last reported it.</summary>
 public sealed record ProgramInstance
 {
-    /// <summary>The index of the instance, from 0 to <see cref="ProgramSpec.Count"/> - 1; 0 if the program has no count.</summary>
+    /// <summary>The index of the instance, from 0 to <see cref="ProgramSpec.Count"/> - 1; 0 if that count is 0.</summary>
     public int Index { get; init; }
 
     /// <summary>Its current or last node; none if it has had none.</summary>
@@ -14,15 +14,15 @@ public sealed record ProgramInstance
     /// <summary>Its state.</summary>
     public ProgramState State { get; init; }
 
-    /// <summary>Why it does not run, or how its previous run has ended. For people.</summary>
+    /// <summary>Why it does not run, or how its previous run has ended. The text is meant for people, not for parsing.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>Its current or last process.</summary>
     public ProcessAddress Process { get; init; }
 
     /// <summary>
-    /// The fencing token of the instance's lock, which is greater than that of each earlier holder; 0 if the program has no count, and so
-    /// no locks.
+    /// The fencing token of the instance's lock, which is greater than that of each earlier holder; 0 if <c>ProgramSpec.Count</c> is 0,
+    /// because the instances then have no locks.
     /// </summary>
     public ulong FencingToken { get; init; }
 

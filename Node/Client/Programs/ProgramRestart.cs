@@ -1,7 +1,8 @@
 namespace Wetware.Client;
 
 /// <summary>
-/// When a detached program (one that the cluster keeps running) starts again after it has ended. The numbers are those of the schema.
+/// When a detached program (one that the cluster keeps running) starts again after it has ended. The numbers are those of the Cap'n Proto
+/// schema.
 /// </summary>
 public enum ProgramRestart
 {

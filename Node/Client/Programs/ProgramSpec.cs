@@ -3,16 +3,16 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Client;
 
 /// <summary>
-/// The specification of a detached program, which the cluster stores and keeps running. Without a node, a query and a count, it runs on the
-/// node of the session.
+/// The specification of a detached program, which the cluster stores and keeps running. If none of <c>Node</c>, <c>Query</c> and
+/// <c>Count</c> is set, it runs on the node to which the starting session is connected.
 /// </summary>
 /// <param name="Name">Unique in the cluster: up to 200 bytes without spaces, in parts between slashes.</param>
 public sealed record ProgramSpec(string Name)
 {
-    /// <summary>The blob with its bytecode. It is ignored by calls that take bytecode.</summary>
+    /// <summary>The blob with its bytecode. It is ignored if the call passes bytecode.</summary>
     public Cid Module { get; init; }
 
-    /// <summary>Its arguments. The id of its module precedes them.</summary>
+    /// <summary>Its arguments. The node puts the content id of the module before them, as argument 0.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
     /// <summary>
@@ -21,8 +21,8 @@ public sealed record ProgramSpec(string Name)
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>
-    /// Its services, as in a policy: <c>pubsub</c>, <c>queues.publish=orders/*</c> or <c>all</c>. The program never gets more than its
-    /// owner's rights.
+    /// The services that it may use, in the syntax of the access policy: <c>pubsub</c>, <c>queues.publish=orders/*</c> or <c>all</c>. The
+    /// program never gets more than its owner's rights.
     /// </summary>
     public IReadOnlyList<string> Grants { get; init; } = [];
 
@@ -32,7 +32,10 @@ public sealed record ProgramSpec(string Name)
     /// <summary>Selects its nodes, such as <c>WHERE region=eu</c>. An empty query selects all.</summary>
     public string? Query { get; init; }
 
-    /// <summary>How many instances the cluster keeps, each with a lock; 1 for a singleton. With 0, each selected node has one.</summary>
+    /// <summary>
+    /// How many instances the cluster keeps, each of which holds a cluster-wide lock while it runs; 1 for a singleton. With 0, each
+    /// selected node has one.
+    /// </summary>
     public int Count { get; init; }
 
     /// <summary>How long the lock of an instance outlives its node: from 1 second to 1 day, by default 15 seconds.</summary>
@@ -46,7 +49,7 @@ public sealed record ProgramSpec(string Name)
 
     /// <summary>
     /// The path of an anchor (a named slot in the node's memory) in which the node stores the process; empty for none. With a count above
-    /// 1, the index is appended.
+    /// 1, the index of the instance is appended.
     /// </summary>
     public string Anchor { get; init; } = "";
 

@@ -1,7 +1,7 @@
 namespace Wetware.Client;
 
 /// <summary>
-/// The state of an instance of a detached program (one that the cluster keeps running). The numbers are those of the schema.
+/// The state of an instance of a detached program (one that the cluster keeps running). The numbers are those of the Cap'n Proto schema.
 /// </summary>
 public enum ProgramState
 {
@@ -20,6 +20,6 @@ public enum ProgramState
     /// <summary>It has exited with code 0, and does not start again.</summary>
     Completed,
 
-    /// <summary>It has ended in another way, and does not start again.</summary>
+    /// <summary>It has ended without exit code 0, and does not start again.</summary>
     Failed,
 }

@@ -10,8 +10,8 @@ public sealed record ConsumeOptions
     public static ConsumeOptions Default { get; } = new();
 
     /// <summary>
-    /// The duration of a lease, from 100 ms to one day. It is renewed each time a third has passed. If a consumer stops, other consumers
-    /// receive its messages after at most this time.
+    /// The duration of a lease, from 100 ms to one day. The lease is renewed each time a third of this duration has passed. If a consumer
+    /// stops, other consumers receive its messages after at most this time.
     /// </summary>
     public TimeSpan Visibility { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -21,7 +21,10 @@ public interface IMessageQueue
     ) => PublishAsync(payload, options, cancellationToken);
 
     /// <inheritdoc cref="MessageQueue.PublishBatchAsync"/>
-    /// <remarks>The default is for fakes: it publishes one message after another. A wrapper of a real queue must pass the call on.</remarks>
+    /// <remarks>
+    /// The default implementation is for test fakes: it publishes one message after another. A wrapper of a real queue must pass the call
+    /// on.
+    /// </remarks>
     async ValueTask PublishBatchAsync(
         IReadOnlyList<ReadOnlyMemory<byte>> payloads,
         Memory<PublishResult> results = default,

@@ -11,7 +11,10 @@ public interface IMessageQueue<T>
         PublishAsync(value, options, cancellationToken);
 
     /// <inheritdoc cref="MessageQueue{T}.PublishBatchAsync"/>
-    /// <remarks>The default is for fakes: it publishes one message after another. A wrapper of a real queue must pass the call on.</remarks>
+    /// <remarks>
+    /// The default implementation is for test fakes: it publishes one message after another. A wrapper of a real queue must pass the call
+    /// on.
+    /// </remarks>
     async ValueTask PublishBatchAsync(
         IReadOnlyList<T> values,
         Memory<PublishResult> results = default,

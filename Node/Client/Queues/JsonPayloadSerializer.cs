@@ -12,7 +12,8 @@ namespace Wetware.Client;
 public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSerializer<T>, IReplySerializer
 {
     /// <summary>
-    /// The cached serializers for declared reply types. Null unless T is object, in which case each value is written as its runtime type.
+    /// The cached serializers for the reply types that a machine's requests declare with <c>IReturns</c>. They are needed only if T is
+    /// object, because each reply is then written as its runtime type. Otherwise, this field is null.
     /// </summary>
     private readonly ConcurrentDictionary<Type, object>? _replies = typeof(T) == typeof(object) ? new() : null;
 

@@ -7,9 +7,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// A leased message. Hold it with <c>await using</c>: disposing it without an ack returns the message, and the attempt counts. The lease is
-/// renewed automatically until it ends, as long as the program refers to it; a forgotten one expires after a garbage collection, and its
-/// <see cref="Lost"/> token fires. Not safe for concurrent use.
+/// A leased message. Hold it with <c>await using</c>: disposing it without an ack returns the message to its queue, and the attempt counts.
+/// The lease is renewed automatically until it ends, as long as the application refers to this object; a forgotten lease expires after a
+/// garbage collection, and its <see cref="Lost"/> token fires. Not safe for concurrent use.
 /// </summary>
 public sealed class Lease : IAsyncDisposable, ILeaseHolder
 {
@@ -48,14 +48,16 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>The span that has published the message, as a parent or a link for the consumer's span; the default if there is none.</summary>
     public ActivityContext TraceContext => TraceHeaders.ContextOf(TraceCarrier);
 
-    /// <summary>How the program has ended the lease. If that call has failed, the cluster may not know of it.</summary>
+    /// <summary>
+    /// How the application has ended the lease. If the call that ended it has failed, the cluster might not know that the lease has ended.
+    /// </summary>
     public LeaseState State { get; private set; }
 
     /// <summary>The payload of the message.</summary>
     public ReadOnlyMemory<byte> Payload { get; private set; }
 
     /// <summary>The headers that the publisher gave the message.</summary>
-    /// <exception cref="WetwareException">They are malformed. Only nodes of earlier versions have accepted such a message.</exception>
+    /// <exception cref="WetwareException">They are malformed. Only a node of an older release can have accepted such a message.</exception>
     public IReadOnlyDictionary<string, string> Headers => _headers ??= QueueFailures.Headers(_encodedHeaders);
 
     /// <summary>The priority of the message.</summary>
@@ -129,7 +131,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <inheritdoc cref="AckAsync" path="/exception"/>
     public ValueTask AckPooledAsync(CancellationToken cancellationToken = default) => SettleAsync(Ack(), cancellationToken);
 
-    /// <summary>Acks the message, unless the lease is lost. So a lost lease does not end the loop of a consumer.</summary>
+    /// <summary>Acks the message. For a lost lease, it returns false instead of throwing, so that the consumer's loop continues.</summary>
     /// <returns>False if the lease is lost. The message may then be delivered again.</returns>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     /// <exception cref="InvalidOperationException">The lease was already acked, nacked or disposed.</exception>
@@ -164,7 +166,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     /// <summary>Asks in which queue and why the message used up its attempts. This is for the consumer of a dead-letter queue.</summary>
-    /// <returns>Null if it has not come from another queue, or is gone.</returns>
+    /// <returns>Null if the message has not come from another queue, or has been removed.</returns>
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
     public async Task<DeadLetter?> GetDeadLetterAsync(CancellationToken cancellationToken = default)
     {
@@ -180,11 +182,12 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     /// <summary>
-    /// Returns the message unless it was acked or nacked. If no quorum answers for five seconds, the lease expires by itself.
+    /// Returns the message to its queue, unless it was acked or nacked. The attempt counts. If no quorum answers for five seconds, the
+    /// lease expires by itself.
     /// </summary>
     public ValueTask DisposeAsync() => IsSettled ? default : GiveBackAsync(isTry: true);
 
-    /// <summary>Returns the message without counting the attempt. For consumers that stop.</summary>
+    /// <summary>Returns the message to its queue without counting the attempt. Use it when a consumer shuts down.</summary>
     /// <inheritdoc cref="DisposeAsync"/>
     public ValueTask ReleaseAsync() => IsSettled ? default : GiveBackAsync(isTry: false);
 

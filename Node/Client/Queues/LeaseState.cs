@@ -1,6 +1,6 @@
 namespace Wetware.Client;
 
-/// <summary>How a program has ended a lease.</summary>
+/// <summary>How the application has ended a lease.</summary>
 public enum LeaseState
 {
     /// <summary>The lease has not been ended yet.</summary>

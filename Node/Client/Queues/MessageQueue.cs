@@ -8,8 +8,8 @@ namespace Wetware.Client;
 
 /// <summary>A replicated queue of messages. Each message is delivered until a consumer acks it. Safe for concurrent use.</summary>
 /// <remarks>
-/// After a restore or a recovery of the cluster, the next call finds the queue again by its name. It fails if there is no such queue, or
-/// if that has other options. Leases, scans and readers from before fail as conflicts.
+/// After a restore or a recovery of the cluster, the next call finds the queue again by its name. It fails if there is no such queue, or if
+/// that queue has other options. Leases, scans and readers from before the restore or recovery fail as conflicts.
 /// </remarks>
 public sealed class MessageQueue : IMessageQueue
 {
@@ -131,9 +131,11 @@ public sealed class MessageQueue : IMessageQueue
     /// task has completed.
     /// </param>
     /// <param name="results">
-    /// Receives the result of each message, which can then be <see cref="PublishOutcome.LimitReached"/>; empty if they are not needed.
+    /// Receives the result of each message; empty if the results are not needed. If it is not empty, a queue at its limit of accepted
+    /// messages does not fail the batch. Instead, each message beyond the limit is left out, with
+    /// <see cref="PublishOutcome.LimitReached"/>.
     /// </param>
-    /// <param name="options">The options of all messages. Messages with keys need a <see cref="QueueTransaction"/>.</param>
+    /// <param name="options">The options of all messages. Messages with deduplication keys need a <see cref="QueueTransaction"/>.</param>
     /// <param name="cancellationToken">Stops waiting. The messages may have been published.</param>
     /// <exception cref="WetwareException">A limit is exceeded, which is named; the queue is full; or no quorum answered.</exception>
     /// <exception cref="ArgumentException">There is too little room for the results, or the options have a key.</exception>
@@ -181,7 +183,7 @@ public sealed class MessageQueue : IMessageQueue
     /// <returns>Whether the message existed.</returns>
     /// <exception cref="WetwareException">
     /// The queue was deleted, no quorum answered, or the cluster is at level 1 (the oldest version of the replicated behaviour) and the
-    /// queue has an older message.
+    /// message is not the oldest in the queue.
     /// </exception>
     public async Task<bool> RemoveAsync(ulong offset, CancellationToken cancellationToken = default)
     {
@@ -253,7 +255,7 @@ public sealed class MessageQueue : IMessageQueue
     /// <summary>
     /// Reads messages in the order of their offsets, and waits for new ones, until the token is cancelled. It leases and removes none, so
     /// any number of readers can read the same messages. Create the queue with a retention time or a limit, so that it does not only grow.
-    /// It waits through an outage of any length, and reports it to the logger of the node or client, or else to standard error.
+    /// It waits through an outage of any length, and reports the outage to the logger of the node or client, or else to standard error.
     /// </summary>
     /// <param name="start">The first message.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
@@ -445,10 +447,13 @@ public sealed class MessageQueue : IMessageQueue
     /// Calls a handler for each message, until the token is cancelled. When the handler returns, its message is acked. When it throws, the
     /// message is nacked with a backoff. The consumer goes on after that, after a lost lease, and through outages.
     /// </summary>
-    /// <param name="handler">Runs on the thread pool. Its token is cancelled when the lease is lost, or the drain times out.</param>
+    /// <param name="handler">
+    /// Runs on the thread pool. Its token is cancelled when the lease is lost, or when <c>HandlerOptions.Timeout</c> or <c>DrainTimeout</c>
+    /// has passed.
+    /// </param>
     /// <param name="options">How messages are processed; the defaults if null.</param>
     /// <param name="cancellationToken">Drains the consumer: no more handlers start, and the task completes after the running ones.</param>
-    /// <exception cref="WetwareException">The queue was deleted, or the session may not consume it.</exception>
+    /// <exception cref="WetwareException">The queue was deleted, or the session lacks the right to consume it.</exception>
     public Task ProcessAsync(
         Func<QueueMessage, CancellationToken, ValueTask> handler,
         HandlerOptions? options = null,
@@ -457,12 +462,14 @@ public sealed class MessageQueue : IMessageQueue
 
     /// <summary>
     /// Leases messages one after another, until the token is cancelled. Hold each lease with <c>await using</c>, or prefer <see
-    /// cref="ProcessAsync"/>. Leaving the loop returns the messages that were leased but not handed out. Waiting for a message writes
-    /// nothing to the log.
+    /// cref="ProcessAsync"/>. When the loop ends, the messages that were leased but not yet yielded go back to the queue. Waiting for a
+    /// message writes nothing to the Raft log.
     /// </summary>
     /// <param name="options">How messages are leased; the defaults if null.</param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="WetwareException">No quorum answered for a minute, or the session does not include the queues.</exception>
+    /// <exception cref="WetwareException">
+    /// No quorum answered within <c>OutageMax</c> (by default a minute), or the session does not include the queues.
+    /// </exception>
     public async IAsyncEnumerable<Lease> ConsumeAsync(
         ConsumeOptions? options = null,
         [EnumeratorCancellation] CancellationToken cancellationToken = default
@@ -567,7 +574,9 @@ public sealed class MessageQueue : IMessageQueue
     }
 
     /// <summary>Returns the queue in the current incarnation of the cluster.</summary>
-    /// <exception cref="WetwareException">It does not exist there, or has other options, or no quorum answered for a minute.</exception>
+    /// <exception cref="WetwareException">
+    /// The queue does not exist in that incarnation or has other options, or no quorum answered within <c>OutageMax</c>.
+    /// </exception>
     internal ValueTask<QueueBinding> BindAsync(CancellationToken cancellationToken) =>
         _unconfirmed is { IsDeleted: false } cached ? new(ReopenAsync(cached, cancellationToken))
         : _binding is { Commands.Session.HasEnded: false } binding ? new(binding)

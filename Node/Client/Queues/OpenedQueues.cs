@@ -4,14 +4,14 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// A cache of the queues that a program opens again and again. It is valid until the cluster is restored or recovered. Safe for concurrent
-/// use.
+/// A cache of the queues that an application opens again and again. It is valid until the cluster is restored or recovered. Safe for
+/// concurrent use.
 /// </summary>
 internal sealed class OpenedQueues(TimeProvider time)
 {
     /// <summary>
-    /// The number of lookups of a queue before it is served from the cache. A program that opens it rarely gains nothing from a stale
-    /// answer.
+    /// The number of lookups of a queue before it is served from the cache. An application that seldom opens the queue would risk a stale
+    /// answer, and gain nothing.
     /// </summary>
     public const int LookupsMin = 8;
 

@@ -13,8 +13,8 @@ public enum PublishOutcome
     LimitReached,
 
     /// <summary>
-    /// The queue is in another placement group (shard) than the transaction. The message is stored, and will be passed on. The queue checks
-    /// its key and gives it an offset then.
+    /// The queue is in another placement group (shard) than the transaction. The message is stored in the transaction's group, and will be
+    /// passed on to the queue. Only then does the queue check its deduplication key and give it an offset.
     /// </summary>
     Forwarded,
 }

@@ -4,7 +4,7 @@ namespace Wetware.Client;
 
 /// <summary>The result of publishing a message.</summary>
 /// <param name="Outcome">Whether the queue accepted it.</param>
-/// <param name="Offset">Its offset in the queue, from 0; 0 if it was not accepted.</param>
+/// <param name="Offset">Its offset in the queue, from 0; 0 unless the outcome is <c>Accepted</c>.</param>
 public readonly record struct PublishResult(PublishOutcome Outcome, ulong Offset)
 {
     /// <summary>Whether the queue accepted the message, or the message is on its way to it.</summary>

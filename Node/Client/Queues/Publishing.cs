@@ -40,7 +40,8 @@ internal static class Publishing
         for (var i = 0; i < payloads.Count; i++)
         {
             // Beside(id) directs all messages to the same placement group, even if a split moves the queue meanwhile. A caller that wants
-            // no results would not notice a skipped message, so each message is then marked as required.
+            // no results would not notice a message that a queue at its limit has skipped. So each message is then marked as required, and
+            // a skip fails the whole command.
             command.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id) with { IsRequired = results.IsEmpty });
         }
 

@@ -8,7 +8,7 @@ namespace Wetware.Client;
 /// </summary>
 /// <param name="queue">The handle.</param>
 /// <param name="commands">The commands of the incarnation.</param>
-/// <param name="id">The number of the queue there.</param>
+/// <param name="id">The id of the queue in that incarnation.</param>
 internal sealed class QueueBinding(MessageQueue queue, PinnedCommands commands, QueueId id)
 {
     /// <summary>The last placement group whose telemetry has been told the name of the queue.</summary>

@@ -17,7 +17,7 @@ public sealed class QueueClient : IQueueClient
 
     private QueueClient(QueueCommands commands, QueuePlacement placement) => (Commands, _placement) = (commands, placement);
 
-    /// <summary>The low-level commands and queries of the replicated state machine that holds the queues and keys.</summary>
+    /// <summary>The low-level commands and queries of the replicated queues and keys.</summary>
     public QueueCommands Commands { get; }
 
     internal QueuePlacement Placement => _placement;
@@ -30,7 +30,7 @@ public sealed class QueueClient : IQueueClient
     /// <summary>Creates a queue, or finds an existing one.</summary>
     /// <remarks>
     /// Finding a queue writes nothing, and one that is opened often comes from a cache. A dead-letter setting that cannot work is reported
-    /// in <see cref="MessageQueue.Warnings"/>, and at its creation in the node's log.
+    /// in <see cref="MessageQueue.Warnings"/>, and also in the node's log when the queue is created.
     /// </remarks>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
     /// <param name="options">
@@ -74,9 +74,9 @@ public sealed class QueueClient : IQueueClient
         return new MessageQueue<T>(await OpenAsync(name, options, cancellationToken).ConfigureAwait(false), serializer);
     }
 
-    /// <summary>Creates a log, or finds an existing one. It is stored as the queue with its name.</summary>
+    /// <summary>Creates an append-only log, or finds an existing one. The log is stored as a queue with the same name.</summary>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
-    /// <param name="options">Its limits and retention, without deduplication. They are those of its queue.</param>
+    /// <param name="options">The options of the log's queue, such as limits and retention. Deduplication must be off.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)" path="/exception"/>
     public async Task<ReplicatedLog> OpenLogAsync(
@@ -107,7 +107,7 @@ public sealed class QueueClient : IQueueClient
     /// <param name="name">Its name.</param>
     /// <param name="partitions">1 to <see cref="PartitionedQueue.PartitionsMax"/>. A single partition is an ordinary queue.</param>
     /// <param name="options">The options of each partition.</param>
-    /// <param name="cancellationToken">Cancels the call. Another call creates the missing partitions.</param>
+    /// <param name="cancellationToken">Cancels the call. Repeat the call to create the partitions that are still missing.</param>
     /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)" path="/exception"/>
     public async Task<PartitionedQueue> OpenPartitionedAsync(
         string name,
@@ -160,7 +160,7 @@ public sealed class QueueClient : IQueueClient
     /// </summary>
     /// <param name="name">Its name.</param>
     /// <param name="change">Returns the new options for the current ones. It is called again if these change meanwhile.</param>
-    /// <param name="cancellationToken">Stops waiting. Another call changes the remaining partitions.</param>
+    /// <param name="cancellationToken">Stops waiting. Repeat the call to change the remaining partitions.</param>
     /// <returns>The new options.</returns>
     /// <exception cref="WetwareException">
     /// There is no such queue, the options are invalid or change <see cref="QueueOptions.Dedupe"/>, a new dead-letter queue cannot take
@@ -186,7 +186,7 @@ public sealed class QueueClient : IQueueClient
     }
 
     /// <summary>Finds the settings under which dead letters cannot move from a queue, or to it.</summary>
-    /// <returns>A sentence for each; none if all is well.</returns>
+    /// <returns>One sentence for each problem; empty if there is none.</returns>
     /// <inheritdoc cref="FindPartitionedAsync" path="/exception"/>
     public async Task<IReadOnlyList<string>> CheckDeadLettersAsync(string name, CancellationToken cancellationToken = default)
     {
@@ -214,8 +214,8 @@ public sealed class QueueClient : IQueueClient
     }
 
     /// <summary>
-    /// Deletes a queue with its messages and keys. Its consumers fail. A queue that is created with the same name later is a different
-    /// queue.
+    /// Deletes a queue with its messages and its deduplication keys. Its consumers fail. A queue that is
+    /// created with the same name later is a different queue.
     /// </summary>
     /// <exception cref="WetwareException">There is no such queue, or no quorum answered.</exception>
     public Task DeleteAsync(string name, CancellationToken cancellationToken = default) =>
@@ -265,7 +265,7 @@ public sealed class QueueClient : IQueueClient
     /// <summary>Opens a reader of a queue, whose position the cluster remembers.</summary>
     /// <param name="queue">The queue.</param>
     /// <param name="group">The name of the group of readers, which share the position. It has no slash.</param>
-    /// <param name="start">Where a new group starts.</param>
+    /// <param name="start">Where the group starts if the cluster has no position for it yet.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="WetwareException">The name is invalid, the queue was deleted, or no quorum answered.</exception>
     public Task<QueueReader> OpenReaderAsync(
@@ -436,7 +436,7 @@ public sealed class QueueClient : IQueueClient
         return await CheckAsync(commands, name, reply.Queue, options, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Checks the placement and the dead letters of a queue, and returns its handle.</summary>
+    /// <summary>Checks the placement and the dead-letter settings of a queue, and returns its handle.</summary>
     private async Task<MessageQueue> CheckAsync(
         PinnedCommands commands,
         string name,

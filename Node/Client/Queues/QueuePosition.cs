@@ -18,12 +18,12 @@ public readonly record struct QueuePosition
     internal bool IsEnd { get; private init; }
 
     /// <summary>
-    /// The number of recoveries of the queue that the reader expects; it fails if that number changes. If null, it fails only if a recovery
-    /// has lost a message that it has passed.
+    /// The number of recoveries of the queue that the reader expects. The reader fails if the queue reports another number. If this is
+    /// null, the reader fails only if a recovery has lost a message that the reader has already passed.
     /// </summary>
     internal uint? Recoveries { get; init; }
 
-    /// <summary>At an offset, or at the next message if this one was removed.</summary>
+    /// <summary>At an offset, or at the next message if the one at that offset was removed.</summary>
     public static QueuePosition At(ulong offset) => new() { Offset = offset };
 
     /// <summary>

@@ -4,10 +4,12 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Reads a queue for a group of readers, which is any name without a slash. The cluster remembers the position of each group. One reader
-/// of a group can be active: when another one opens, the next commit of the first one fails. Not safe for concurrent use.
+/// Reads a queue for a group of readers, which is identified by any name without a slash. The cluster remembers the position of each group.
+/// Only one reader of a group can be active: when another one opens, the next commit of the first one fails. Not safe for concurrent use.
 /// </summary>
-/// <remarks>After a restore of the cluster, it fails as a conflict. Open it again to continue at the restored position.</remarks>
+/// <remarks>
+/// After a restore of the cluster, the reader's calls fail as conflicts. Open the reader again to continue at the restored position.
+/// </remarks>
 public sealed class QueueReader
 {
     private readonly QueueCommands _commands;
@@ -37,7 +39,7 @@ public sealed class QueueReader
     }
 
     /// <summary>Remembers that the group has processed all messages up to and including an offset.</summary>
-    /// <param name="offset">The offset of this message.</param>
+    /// <param name="offset">The offset of the last processed message.</param>
     /// <param name="transaction">
     /// More operations that take effect together with the commit, for example to publish the results; null for none. The reader commits it.
     /// </param>

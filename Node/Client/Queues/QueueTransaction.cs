@@ -9,14 +9,14 @@ namespace Wetware.Client;
 /// Can be committed once. Not safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// Its leases and keys must be in one placement group (shard). Messages for queues of other groups are stored with them, and arrive a
-/// moment later, exactly once and in order.
+/// Its leases and keys must be in one placement group (shard). Messages for queues of other groups are stored in that group first, and
+/// arrive in their queues a moment later, exactly once and in order.
 /// </remarks>
 public sealed class QueueTransaction : IQueueTransaction
 {
     /// <summary>
-    /// A revision that no key has. A condition that is known to fail is still sent, so that a repeat with the same idempotency key gets the
-    /// recorded result.
+    /// A revision that no key has, so a condition on it always fails. A transaction whose condition is known to fail is still sent, so that
+    /// a repeat with the same idempotency key gets the recorded result.
     /// </summary>
     internal const ulong Never = ulong.MaxValue;
 
@@ -45,7 +45,7 @@ public sealed class QueueTransaction : IQueueTransaction
 
     internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, new() { Group = keys });
 
-    /// <summary>A replacement for the session's own sender of commands; null to use the session.</summary>
+    /// <summary>Sends the transaction's command instead of the session; null to send it through the session.</summary>
     internal IQueueCommands? Sender { get; set; }
 
     /// <summary>The cluster's last reply to the transaction, even if it was a refusal; null if there has been none.</summary>
@@ -167,8 +167,8 @@ public sealed class QueueTransaction : IQueueTransaction
     /// <summary>Executes all operations, or none.</summary>
     /// <returns>The result of each published message, in order.</returns>
     /// <exception cref="WetwareException">
-    /// A lease is lost (a conflict) or a queue is full: no operation took effect, and the other leases continue. Or no quorum answered for
-    /// a minute: the outcome is unknown.
+    /// A lease is lost (a conflict) or a queue is full: no operation took effect, and the other leases continue. Or no quorum answered
+    /// within <c>OutageMax</c> (by default a minute). The reason then tells whether the outcome is unknown.
     /// </exception>
     /// <exception cref="InvalidOperationException">
     /// The transaction was already committed, or one of its leases has already ended.
@@ -227,7 +227,9 @@ public sealed class QueueTransaction : IQueueTransaction
     IQueueTransaction IQueueTransaction.ExpectLock(LockLease lease) => ExpectLock(lease);
 
     /// <summary>Executes all operations, or none.</summary>
-    /// <returns>The revision of the last operation, which changes a key; 0 if there was nothing to change.</returns>
+    /// <returns>
+    /// The revision of the last operation, which must put or delete a key; 0 if it has changed nothing, as when it deletes a missing key.
+    /// </returns>
     internal async ValueTask<ulong> CommitKeyAsync(CancellationToken cancellationToken) =>
         (await CommitAllAsync(cancellationToken).ConfigureAwait(false)).Outcomes[^1].Revision;
 
@@ -388,7 +390,7 @@ public sealed class QueueTransaction : IQueueTransaction
 
     private void Throw(QueueStatus status, int failed)
     {
-        // The state machine checks a queue's limits after all operations, so its reply does not name the operation that failed.
+        // The cluster checks a queue's limits after all operations, so its reply does not name the operation that failed.
         if (status is QueueStatus.QueueMessagesFull or QueueStatus.QueueBytesFull or QueueStatus.QueueKeysFull or QueueStatus.QueueSpanFull)
         {
             throw ExplainFull(status);

@@ -72,7 +72,10 @@ internal static class QueueUpdate
         }
     }
 
-    /// <summary>Returns a partition, and its checked new options.</summary>
+    /// <summary>
+    /// Looks up a queue or partition by its name, and returns it with the options that <c>change</c> gives it. Throws if the change is
+    /// invalid.
+    /// </summary>
     public static async Task<(QueueInfo Queue, QueueOptions Options)> PlanAsync(
         PinnedCommands commands,
         string name,

@@ -8,7 +8,7 @@ namespace Wetware.Client;
 
 /// <summary>
 /// An append-only sequence of entries with consecutive offsets from 0 on. It is a queue that nobody consumes, so it has the limits, rights
-/// and tools of queues. Unlike a queue's readers, its readers never skip a removed entry. Safe for concurrent use.
+/// and tools of queues. Unlike a queue's readers, its readers never skip a removed entry: they fail instead. Safe for concurrent use.
 /// </summary>
 public sealed class ReplicatedLog
 {
@@ -81,7 +81,7 @@ public sealed class ReplicatedLog
     public IAsyncEnumerable<ScannedMessage> ReadAsync(ulong? from = null, CancellationToken cancellationToken = default) =>
         EntriesAsync(from, follows: false, cancellationToken);
 
-    /// <summary>Reads the entries, and waits for new ones and through outages, until the token is cancelled.</summary>
+    /// <summary>Reads the entries, and waits for new ones, until the token is cancelled. It also waits through outages.</summary>
     /// <inheritdoc cref="ReadAsync" path="/param|/exception"/>
     public IAsyncEnumerable<ScannedMessage> FollowAsync(ulong? from = null, CancellationToken cancellationToken = default) =>
         EntriesAsync(from, follows: true, cancellationToken);

@@ -36,7 +36,9 @@ internal static class TraceHeaders
         bytes + BytesMax <= QueueLimits.PayloadBytesMax && (queue.BytesMax == 0 || (ulong)(bytes + BytesMax) <= queue.BytesMax);
 
     /// <summary>Adds a trace context to each message that the operations publish, unless the message already has one.</summary>
-    /// <returns>The memory of the headers, for the caller to return; null if there is no such message.</returns>
+    /// <returns>
+    /// The pooled buffer with the encoded headers, which the caller must return to its pool; null if no message takes a trace context.
+    /// </returns>
     public static PooledBuffer? Add(Activity trace, Span<QueueOperation> operations)
     {
         var count = 0L;

@@ -17,12 +17,12 @@ public sealed class RecurringClient
     internal RecurringClient(ISessionSource source, QueueClient queues) => (_source, _queues) = (source, queues);
 
     /// <summary>
-    /// Creates or replaces a recurring publish. The same definition again changes nothing, so each instance of an application can call this
-    /// at its start. A paused recurring publish stays paused. Needs the rights to manage the queue and to publish to it.
+    /// Creates or replaces a recurring publish. Setting the same definition again changes nothing, so each instance of an application can
+    /// call this at its start. A paused recurring publish stays paused. Needs the rights to manage the queue and to publish to it.
     /// </summary>
     /// <exception cref="WetwareException">
     /// The definition is invalid, its queue does not exist, the cluster level (the version of the replicated behaviour) is below 8, or no
-    /// quorum answered. The message about a cron expression has the position of the error.
+    /// quorum answered. For an invalid cron expression, the exception's message names the position of the error.
     /// </exception>
     public async Task<RecurringStatus> SetAsync(RecurringPublish definition, CancellationToken cancellationToken = default)
     {
@@ -78,7 +78,9 @@ public sealed class RecurringClient
         return (await transaction.CommitAsync(cancellationToken).ConfigureAwait(false))[0];
     }
 
-    /// <summary>Removes a recurring publish. Its messages stay. Needs the right to manage the queue.</summary>
+    /// <summary>
+    /// Removes a recurring publish. The messages that it has already published stay in the queue. Needs the right to manage the queue.
+    /// </summary>
     /// <returns>False if there was none, which is also the result if the first attempt's answer was lost.</returns>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     public async Task<bool> RemoveAsync(string name, CancellationToken cancellationToken = default) =>

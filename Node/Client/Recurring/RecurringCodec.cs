@@ -75,7 +75,7 @@ internal static class RecurringCodec
             Group = NullIfEmpty(PeerText.Read(wire.Group)),
         };
 
-    /// <summary>Checks all that needs neither the cluster nor a time zone.</summary>
+    /// <summary>Makes the checks of a definition that need neither the cluster nor the time zone database.</summary>
     /// <exception cref="WetwareException">The definition is invalid.</exception>
     public static void Validate(RecurringPublish definition)
     {

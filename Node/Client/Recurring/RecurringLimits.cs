@@ -4,7 +4,7 @@ namespace Wetware.Client;
 internal static class RecurringLimits
 {
     /// <summary>
-    /// The maximum number of recurring publishes in a cluster. The leader keeps a timer for each, and refuses further ones.
+    /// The maximum number of recurring publishes in a cluster. Further ones are refused, because the leader keeps a timer for each.
     /// </summary>
     public const int RecurringPublishesMax = 4_096;
 

@@ -27,7 +27,8 @@ internal static class RecurringMessages
     }
 
     /// <summary>
-    /// Adds a message to a transaction. The message's key chooses the partition, and a queue with deduplication requires it.
+    /// Adds a message to a transaction. A key is made from the definition's name and the <c>id</c>. It chooses the partition unless the
+    /// definition has a message group, and is sent as the deduplication key if the queue has deduplication.
     /// </summary>
     private static void Add(
         QueueTransaction transaction,

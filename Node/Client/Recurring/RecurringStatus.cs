@@ -24,9 +24,9 @@ public sealed record RecurringStatus
     /// <summary>Every occurrence up to this time has been published or skipped.</summary>
     internal DateTimeOffset Cursor { get; init; }
 
-    /// <summary>The quota of the account that has set it, in bytes; null for none.</summary>
+    /// <summary>The queue quota in bytes of the account that last created or replaced the recurring publish; null for none.</summary>
     internal long? Quota { get; init; }
 
-    /// <summary>The account that has set it.</summary>
+    /// <summary>The account that last created or replaced the recurring publish.</summary>
     internal Core.PeerId Owner { get; init; }
 }

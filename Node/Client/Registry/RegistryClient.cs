@@ -4,20 +4,21 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Client;
 
 /// <summary>
-/// The services of the cluster by name. A provider is listed by the node that it is connected to, and can be found through every node. Safe
-/// for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the call or is lost.
+/// A registry in which providers publish the locations of their services by name. A provider is listed by the node that it is connected to,
+/// and can be found through every node. Safe for concurrent use. Every method throws <see cref="WetwareException"/> if the node refuses the
+/// call or is lost.
 /// </summary>
 public sealed class RegistryClient
 {
     private readonly Func<Registry.Client> _registry;
 
-    /// <param name="registry">Returns the registry of the current node.</param>
+    /// <param name="registry">Returns the registry of the node to which the session is connected at that moment.</param>
     internal RegistryClient(Func<Registry.Client> registry) => _registry = registry;
 
     /// <summary>Publishes the location of a service. When this method returns, the service can be found.</summary>
     /// <param name="location">The location.</param>
     /// <param name="ttl">
-    /// How long the service is listed unless that is renewed, at most 49 days; null for as long as the registration exists.
+    /// How long the service is listed unless the registration is renewed, at most 49 days; null for as long as the registration exists.
     /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The registration. Dispose it to remove the service.</returns>

@@ -23,7 +23,9 @@ public sealed record ServiceLocation
     /// <summary>The path of its anchor; null for other kinds of locations.</summary>
     public string? Anchor { get; private init; }
 
-    /// <summary>Its capability; null for other kinds of locations. Borrowed.</summary>
+    /// <summary>
+    /// Its capability; null for other kinds of locations. The location does not own the reference, so do not dispose of it.
+    /// </summary>
     public Capability? Capability { get; private init; }
 
     /// <summary>A service at network addresses.</summary>

@@ -7,7 +7,8 @@ internal interface ILocalView
 {
     /// <summary>Calls a function for the records of a query, until it returns false.</summary>
     /// <returns>
-    /// The number of calls of the function; null if the session has ended. The caller then makes an RPC, whose failure gives the reason.
+    /// The number of calls of the function; null if the session has ended. After null, the caller makes an RPC, whose failure gives the
+    /// reason.
     /// </returns>
     int? Visit(Query query, Func<ClusterRecordView, bool> visit, CancellationToken cancellationToken);
 }

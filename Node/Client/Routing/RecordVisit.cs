@@ -14,7 +14,7 @@ internal sealed class RecordVisit(Func<ClusterRecordView, bool> visit) : View.Ha
     private int _count;
     private bool _hasEnded;
 
-    /// <summary>Runs a query. If the node is lost before the first record, the next one answers.</summary>
+    /// <summary>Runs a query. If the node is lost before the first record, the query is repeated on another node.</summary>
     /// <returns>The number of calls of the function.</returns>
     public static async ValueTask<int> RunAsync(
         ISessionSource source,

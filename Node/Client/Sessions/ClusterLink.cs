@@ -62,8 +62,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
     /// <param name="addresses">The addresses from the user.</param>
     /// <param name="outageMax">How long a call waits for another node.</param>
     /// <param name="incarnation">
-    /// The cluster incarnation (an identity that a restore or recovery changes) in which calls were started while they waited for the first
-    /// node.
+    /// The cluster incarnation (an identity that a restore or recovery changes) to continue. Calls that were started before the first node
+    /// was connected already refer to it.
     /// </param>
     public ClusterLink(RemoteNode remote, Dialer dialer, IReadOnlyList<Multiaddr> addresses, TimeSpan outageMax, Incarnation incarnation)
     {
@@ -100,8 +100,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         };
 
     /// <remarks>
-    /// The ids from the login are reused, because a node restarts before it joins another cluster. Only a node that had no cluster at the
-    /// login is asked again.
+    /// The cluster ids that the node reported at the login are reused, because a node restarts before it joins another cluster. Only a node
+    /// that had no cluster at the login is asked again.
     /// </remarks>
     public async Task<IReadOnlyList<ulong>> GetLineageAsync(CancellationToken cancellationToken) =>
         Remote.Directions.Clusters is [_, ..] known ? known : (await Remote.AskAsync(cancellationToken).ConfigureAwait(false)).Clusters;
@@ -180,7 +180,7 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
             await Task.Delay(s_renewalPulse, _stop.Token).ConfigureAwait(false);
             using var limit = _stop.Token.WithTimeout(s_busyMax);
 
-            // A failure is ignored: the next round tries again, and a new connection presents the certificate anyway.
+            // A failure is ignored: the loop tries again, and a new connection presents the certificate anyway.
             await Remote.FollowRenewalAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

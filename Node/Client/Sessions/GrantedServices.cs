@@ -40,7 +40,7 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
         set => _isLost = value;
     }
 
-    /// <summary>The node that serves the session.</summary>
+    /// <summary>The peer id of the node that serves the session.</summary>
     public PeerId Peer { get; init; } = PeerId.TryFromBytes(held.Wire.Local.Peer.Utf8, out var peer) ? peer : PeerId.None;
 
     /// <summary>Identifies this run of the node's process. It changes when the node restarts.</summary>

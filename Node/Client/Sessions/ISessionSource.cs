@@ -6,7 +6,9 @@ namespace Wetware.Client;
 /// <summary>Provides the node for the calls of a session. Safe for concurrent use.</summary>
 internal interface ISessionSource
 {
-    /// <summary>The capabilities of the current node. If that node is lost, calls fail as disconnected.</summary>
+    /// <summary>
+    /// The capabilities of the node to which the session is connected at this moment. If that node is lost, calls fail as disconnected.
+    /// </summary>
     GrantedServices Current { get; }
 
     /// <summary>How long a call is repeated while no node or no leader answers.</summary>

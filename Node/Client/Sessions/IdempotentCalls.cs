@@ -9,8 +9,11 @@ internal static class IdempotentCalls
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Asks the current node. If it is lost, or has no leader while another node has one, asks the next one.</summary>
-    /// <param name="source">The nodes.</param>
+    /// <summary>
+    /// Asks the node to which the session is connected. If that node is lost, or knows no leader while another node does, asks the node to
+    /// which the session switches.
+    /// </summary>
+    /// <param name="source">Provides the connected node.</param>
     /// <param name="ask">Asks one node.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">The node refuses the call, or there is no other node.</exception>
@@ -37,7 +40,9 @@ internal static class IdempotentCalls
         }
     }
 
-    /// <summary>Like <see cref="AskAsync"/>, and turns the failures of RPC into those of the client's API.</summary>
+    /// <summary>
+    /// Like <see cref="AskAsync"/>, but a failure after the caller has cancelled becomes an <c>OperationCanceledException</c>.
+    /// </summary>
     public static Task<T> CallAsync<T>(
         this ISessionSource source,
         Func<GrantedServices, Task<T>> ask,
@@ -45,7 +50,7 @@ internal static class IdempotentCalls
     ) => RpcFailures.TranslateAsync(() => source.AskAsync(ask, cancellationToken), cancellationToken);
 
     /// <summary>Waits for the next node after a call has failed.</summary>
-    /// <returns>False if no other node would answer it.</returns>
+    /// <returns>True if the session has switched to another node, so that the call should be repeated.</returns>
     /// <exception cref="WetwareException">The node's release does not support the call, or no node answered in time.</exception>
     public static async Task<bool> RecoverAsync(
         this ISessionSource source,
@@ -64,11 +69,14 @@ internal static class IdempotentCalls
         : failure.Reason == FailureReason.Unavailable && await source.LeavesAsync(services, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Waits for the next attempt of a query that has found no quorum, or an unavailable node.</summary>
-    /// <param name="source">The nodes.</param>
+    /// <param name="source">Provides the retry settings of the session.</param>
     /// <param name="failure">The failure of the last attempt.</param>
     /// <param name="since">The timestamp of the first attempt.</param>
     /// <param name="stop">Stops waiting. The cancellation exception then has the last failure as its inner exception.</param>
-    /// <returns>False after any other failure, and after the retry timeout.</returns>
+    /// <returns>
+    /// Whether to try again. False after any other failure, once <c>OutageMax</c> has passed, and if the session's owner does not retry
+    /// queries.
+    /// </returns>
     public static async Task<bool> RetryQueryAsync(this ISessionSource source, WetwareException failure, long since, CancellationToken stop)
     {
         try

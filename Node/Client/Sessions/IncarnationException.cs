@@ -8,7 +8,7 @@ namespace Wetware.Client;
 /// </summary>
 /// <param name="own">The incarnation of the request.</param>
 /// <param name="current">The incarnation of the node.</param>
-/// <param name="consequence">What that means for the caller.</param>
+/// <param name="consequence">The end of the message, which tells the caller what is lost or what to do.</param>
 internal sealed class IncarnationException(ulong own, ulong current, string consequence)
     : WetwareException(
         FailureReason.Conflict,

@@ -40,7 +40,7 @@ internal sealed class LeaderLinks(Func<PeerId, CancellationToken, Task<RemoteNod
         }
     }
 
-    /// <summary>Closes the links that are not used. Call it twice a second.</summary>
+    /// <summary>Closes the links that have been idle for <c>IdleSweepsMax</c> calls of this method. Call it twice a second.</summary>
     public ValueTask SweepAsync()
     {
         List<LeaderLink>? idle = null;

@@ -24,7 +24,7 @@ internal sealed class PinnedSession(ISessionSource source) : ISessionSource
     /// Checks that the queue ids, offsets and lease tokens of this incarnation are valid in another session, which may be that of another
     /// client.
     /// </summary>
-    /// <exception cref="IncarnationException">They are not.</exception>
+    /// <exception cref="IncarnationException">They are not valid there.</exception>
     public void RequireValidIn(PinnedSession other)
     {
         if (Current.Incarnation.Id is not 0 and var own && other.Incarnation.Id is not 0 and var id && own != id)

@@ -22,7 +22,8 @@ internal sealed class SessionOwner
     public Action<WetwareException>? Log { get; set; }
 
     /// <summary>
-    /// Reads the health conditions of the application's consumers, singletons and queues; null outside a .NET generic host.
+    /// Reads the health conditions of the application's hosted consumers, cluster singletons and declared queues; null outside a .NET
+    /// generic host.
     /// </summary>
     public Func<IEnumerable<Protocol.Health.HealthCondition>>? Conditions { get; set; }
 

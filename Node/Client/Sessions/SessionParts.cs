@@ -45,14 +45,14 @@ internal static class SessionParts
         return names;
     }
 
-    /// <summary>Returns a service that every node has; the null capability if it is not granted.</summary>
+    /// <summary>Returns a built-in service; the null capability if it is not granted.</summary>
     public static Capability? Find(Session.Reader held, string service) => s_parts.First(part => part.Service == service).Get(held);
 
-    /// <summary>Sets a service that every node has. The message takes a reference of its own.</summary>
+    /// <summary>Sets a built-in service. The message takes a reference of its own.</summary>
     public static void Set(Session.Builder wire, string service, Capability capability) =>
         s_parts.First(part => part.Service == service).Set(wire, capability);
 
-    /// <summary>Sets each service that every node has.</summary>
+    /// <summary>Sets each built-in service.</summary>
     /// <param name="wire">The session in a message.</param>
     /// <param name="create">Creates a service from its name. The message takes the reference over.</param>
     public static void Fill(Session.Builder wire, Func<string, Capability> create)

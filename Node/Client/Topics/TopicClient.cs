@@ -12,10 +12,10 @@ public sealed class TopicClient
 {
     private readonly Func<Router.Client> _router;
 
-    /// <param name="router">Returns the router of the current node.</param>
+    /// <param name="router">Returns the topic service of the node to which the session is connected at that moment.</param>
     internal TopicClient(Func<Router.Client> router) => _router = router;
 
-    /// <summary>Publishes a message. Returns when the message has been sent.</summary>
+    /// <summary>Publishes a message. Returns when the node has received it, without waiting for subscribers.</summary>
     /// <param name="topic">The topic: 1 to 255 bytes without control characters.</param>
     /// <param name="message">At most 32 KiB.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

@@ -6,7 +6,7 @@ namespace Wetware.Client.Net.Managed;
 
 /// <summary>What one side offers in a handshake, and what it learns. Both sides present a certificate with a key on P-256.</summary>
 /// <param name="certificate">The certificate of this side in DER.</param>
-/// <param name="key">Its key.</param>
+/// <param name="key">The private key of that certificate.</param>
 /// <param name="protocol">The only application protocol.</param>
 internal sealed class Handshake(byte[] certificate, P256Key key, byte[] protocol)
 {
@@ -25,7 +25,9 @@ internal sealed class Handshake(byte[] certificate, P256Key key, byte[] protocol
 
     private ProtocolName[] Protocols => [ProtocolName.AsRawBytes(protocol)];
 
-    /// <summary>Starts the handshake without any I/O. The result buffers what it receives and sends.</summary>
+    /// <summary>
+    /// Starts the handshake without any I/O. The returned object only buffers its input and output; the caller moves the bytes.
+    /// </summary>
     public TlsProtocol Begin(TlsCrypto crypto, bool isServer)
     {
         if (isServer)
@@ -96,7 +98,9 @@ internal sealed class Handshake(byte[] certificate, P256Key key, byte[] protocol
         protected override IList<ProtocolName> GetProtocolNames() => handshake.Protocols;
     }
 
-    /// <summary>Collects the transcript's hash with its prefix, and signs it.</summary>
+    /// <summary>
+    /// Collects the content of the CertificateVerify message (a fixed prefix and the hash of the handshake transcript), and signs it.
+    /// </summary>
     private sealed class Signer(Certificate chain, P256Key key) : TlsCredentialedSigner, TlsStreamSigner
     {
         public Certificate Certificate => chain;

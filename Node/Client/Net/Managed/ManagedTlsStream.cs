@@ -7,8 +7,8 @@ using Wetware.Core.Files;
 namespace Wetware.Client.Net.Managed;
 
 /// <summary>
-/// TLS over a stream, for one reader and one writer at a time. After the handshake, only a write sends: the answer to a key update goes
-/// with the next data. A zero-byte read waits until there is decrypted data or the stream ends.
+/// TLS over a stream, for one reader and one writer at a time. After the handshake, only a write sends bytes, so the answer to a TLS key
+/// update is sent with the next write. A zero-byte read waits until there is decrypted data or the stream ends.
 /// </summary>
 /// <param name="inner">The underlying stream, which this object owns. Its zero-byte reads should wait for data too.</param>
 /// <param name="isServer">The role in the handshake.</param>

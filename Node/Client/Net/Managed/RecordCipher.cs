@@ -5,7 +5,8 @@ using Org.BouncyCastle.Tls.Crypto.Impl;
 namespace Wetware.Client.Net.Managed;
 
 /// <summary>
-/// One direction of AES-GCM, from the system's library. Every supported system has it, and it uses the processor's instructions on Arm too.
+/// One direction of AES-GCM, from the operating system's cryptography library. Every supported system has AES-GCM, and uses the processor's
+/// AES instructions for it, also on Arm.
 /// </summary>
 internal sealed class RecordCipher(bool isEncrypting, int tagBytes) : TlsAeadCipherImpl, IDisposable
 {

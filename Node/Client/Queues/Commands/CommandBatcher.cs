@@ -6,12 +6,12 @@ using Wetware.Core.Threading;
 namespace Wetware.Client;
 
 /// <summary>
-/// Joins the commands of concurrent callers, so that the cluster replicates one entry instead of many. While few are in flight, each is
-/// sent at once. Otherwise, a command is sent together with all that wait. Safe for concurrent use.
+/// Joins the commands of concurrent callers, so that the cluster replicates one entry instead of many. While few batches are in flight,
+/// each command is sent at once. Otherwise, it waits, and is sent together with the other waiting commands. Safe for concurrent use.
 /// </summary>
 /// <param name="allInFlight">
-/// The batches in flight for all placement groups (shards) of the client. They share the limit, so that more groups do not make batches
-/// smaller. Each group may always have one batch in flight, so no group waits for another.
+/// The number of batches in flight for all placement groups (shards) of the client. The groups share the limit <c>InFlightMax</c>, so that
+/// more groups do not make batches smaller. Each group may always have one batch in flight, so no group waits for another.
 /// </param>
 internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFlight) : Batcher<TCommand>(isOrdered: true), IWorkItem
     where TCommand : PendingCommand<TStatus>
@@ -50,7 +50,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Whether a second batch could overtake the first, so that it must wait.</summary>
+    /// <summary>Whether a new batch could overtake the one in flight. The new batch must then wait.</summary>
     protected virtual bool CouldOvertake => false;
 
     /// <summary>
@@ -103,7 +103,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         return default;
     }
 
-    /// <summary>Sends some commands, at least one, and sets the result or the exception of each. Must not throw.</summary>
+    /// <summary>Sends a batch of at least one command, and sets the result or the exception of each. Must not throw.</summary>
     protected abstract ValueTask SendAsync(List<TCommand> batch);
 
     /// <summary>Ends a command whose caller has given up before it was sent.</summary>

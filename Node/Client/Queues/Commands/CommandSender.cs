@@ -9,13 +9,13 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Sends commands to one placement group (a shard), so that each takes effect exactly once. Each command carries the id of a command
-/// session and a number, and the state machine remembers its reply under these. So a command whose outcome is unknown can be sent again,
+/// session and a number, and the replicated state stores its reply under these. So a command whose outcome is unknown can be sent again,
 /// through any node. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// A client sends a publish as number 7 of session 40. Leader 1 commits it at index 20, and crashes before it answers. The client sends the
-/// same bytes to leader 2, which commits them at index 22. The machine recognizes number 7, publishes nothing, and repeats the reply of
-/// index 20. Invariant: a command gets a new number only after a reply has refused it.
+/// same bytes to leader 2, which commits them at index 22. When a replica applies index 22, it recognizes number 7, publishes nothing, and
+/// repeats the reply of index 20. Invariant: a command gets a new number only after a reply has refused it.
 /// </remarks>
 /// <typeparam name="TStatus">The status of a reply.</typeparam>
 internal abstract class CommandSender<TStatus>
@@ -49,7 +49,7 @@ internal abstract class CommandSender<TStatus>
         /// <summary>Takes a number in a command session, encodes the command with it, and sends it.</summary>
         Encode,
 
-        /// <summary>Sends the same bytes again, so that the state machine can recognize a duplicate.</summary>
+        /// <summary>Sends the same bytes again, so that the cluster can recognize a duplicate.</summary>
         Resend,
     }
 
@@ -167,7 +167,7 @@ internal abstract class CommandSender<TStatus>
         }
     }
 
-    /// <summary>Opens a command session, and returns its number. A retry may open a second session; the unused one expires.</summary>
+    /// <summary>Opens a command session, and returns its id. A retry may open a second session; the unused one expires.</summary>
     protected abstract Task<ulong> OpenSessionAsync(ulong secret);
 
     protected abstract bool IsSessionUnknown(TStatus status);
@@ -188,7 +188,8 @@ internal abstract class CommandSender<TStatus>
     }
 
     /// <summary>
-    /// Opens a session with a random secret. The id of the session contains a part of it, so that other clients cannot guess the id.
+    /// Opens a session with a random secret. The id of the session contains a part of the secret, so that other clients cannot guess the
+    /// id.
     /// </summary>
     private Task<ulong> OpenSessionAsync() => OpenSessionAsync(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 

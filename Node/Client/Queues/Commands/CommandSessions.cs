@@ -6,15 +6,15 @@ namespace Wetware.Client;
 
 /// <summary>
 /// The command sessions of one sender, and their free places. A command session is the state by which the cluster recognizes retries. A
-/// place is a slot in which the state machine keeps the reply to one command. A session has <see cref="QueueLimits.SessionWindow"/> of
-/// them, so many concurrent commands need several sessions. Safe for concurrent use.
+/// place is a slot in which the cluster keeps the reply to one command. A session has <see cref="QueueLimits.SessionWindow"/> places (its
+/// window), so many concurrent commands need several sessions. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// With a window of W, the first place serves the numbers 1, 1 + W, 1 + 2W and so on. Number 1 + W overwrites the reply to number 1. So it
 /// is given out only when the caller of number 1 has stopped retrying.
 /// </remarks>
-/// <param name="open">Opens a session, and returns its number.</param>
-/// <param name="places">The places that are used in the window of each session. Each keeps a reply.</param>
+/// <param name="open">Opens a session, and returns its id.</param>
+/// <param name="places">How many places of each session's window are used. Fewer places make the cluster store fewer replies.</param>
 internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
 {
     /// <summary>The maximum number of concurrent commands, if every session uses all its places. Further callers wait.</summary>
@@ -39,7 +39,9 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
     /// </summary>
     public bool IsOpen => _isUsed;
 
-    /// <summary>Takes a number that no command in progress uses. Opens another session if there is none.</summary>
+    /// <summary>
+    /// Takes a place that no command in progress uses. If none is free, it waits, and opens another session if the limit allows.
+    /// </summary>
     public ValueTask<Place> TakeAsync(CancellationToken cancellationToken)
     {
         LinkedListNode<TaskCompletionSource<Place>> waiter;
@@ -176,7 +178,7 @@ internal sealed class CommandSessions(Func<Task<ulong>> open, int places)
         }
     }
 
-    /// <summary>A command session that was opened in the replicated state machine. It may have expired there.</summary>
+    /// <summary>A command session that was opened in the cluster. It may have expired there.</summary>
     internal sealed class Opened(ulong id)
     {
         public ulong Id => id;

@@ -21,6 +21,6 @@ internal interface ICommandTarget
     /// <param name="group">The placement group.</param>
     /// <param name="command">The command. Borrowed until the task ends.</param>
     /// <param name="reply">Memory that the outcome can use for the reply. Borrowed until the task ends.</param>
-    /// <param name="cancellationToken">Asks it to end soon. Valid until the task ends.</param>
+    /// <param name="cancellationToken">Asks the attempt to end soon. The token must not be used after the task has ended.</param>
     ValueTask<Outcome> ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer reply, CancellationToken cancellationToken);
 }

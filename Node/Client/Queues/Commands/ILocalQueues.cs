@@ -4,7 +4,8 @@ using Wetware.Protocol;
 namespace Wetware.Client;
 
 /// <summary>
-/// The queue service of a node in this process. It checks and fails like a remote call, but without encoding an RPC message.
+/// The queue service of a node in this process. A call passes the same checks and fails in the same ways as a remote call, but encodes no
+/// RPC message.
 /// </summary>
 internal interface ILocalQueues : ICommandTarget
 {

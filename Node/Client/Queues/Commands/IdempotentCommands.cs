@@ -32,7 +32,7 @@ internal static class IdempotentCommands
         command is { Kind: CommandKind.Transact, Operations.Count: > 0 }
         && command.Operations.All(static one => one.Kind is OperationKind.Ack or OperationKind.Nack or OperationKind.Extend);
 
-    /// <exception cref="KeyReusedException">The key belongs to another request.</exception>
+    /// <exception cref="KeyReusedException">The idempotency key was used for another request.</exception>
     public static async ValueTask<QueueReply> SendAsync(
         PinnedCommands commands,
         QueueCommand command,
@@ -60,9 +60,9 @@ internal static class IdempotentCommands
 
     private static async Task<QueueReply> RouteAsync(PinnedCommands commands, QueueCommand given, Idempotency key, CancellationToken stop)
     {
-        // The idempotency record may be in a group that had the queue before a split. The first attempt of an ack skips those groups, so
-        // that it does not wait for them. If the ack was recorded in one of them, its lease has ended, and the reply LeaseLost starts the
-        // full search.
+        // The idempotency record may be in a group that had the queue before a split moved it. The first attempt of an ack skips those
+        // groups, so that it does not wait for them. If the ack was recorded in one of them, its lease has ended, and the reply LeaseLost
+        // starts the full search.
         var searchesFormerGroups = !IsSettlement(given);
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {

@@ -13,7 +13,7 @@ namespace Wetware.Client;
 /// key belongs to another request.
 /// </summary>
 /// <param name="commands">Sends the commands.</param>
-/// <param name="key">The key.</param>
+/// <param name="key">The idempotency key.</param>
 /// <param name="findGroups">Returns the groups in which an earlier attempt can have written the record; null for only group 1.</param>
 internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key, Func<Task<IEnumerable<GroupId>>>? findGroups)
 {
@@ -83,7 +83,7 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
 
     /// <summary>
     /// Returns a sender that gives the n-th command a key derived from n, so that every attempt of the request gets the same replies. The
-    /// commands must be safe to repeat, because a group below the required level takes them without a key.
+    /// commands must be safe to repeat, because they are sent without a key to a group whose cluster level does not support one.
     /// </summary>
     public IQueueCommands Steps(string name) => new KeyedSteps(commands, Derive(key, name));
 

@@ -52,7 +52,7 @@ internal sealed class LeaderChoice
 
     /// <summary>Updates the wanted route from an answer, which names the leader if the command was forwarded.</summary>
     /// <param name="home">The session's node.</param>
-    /// <param name="from">The link that has answered; null for that node.</param>
+    /// <param name="from">The link that has answered; null if the session's node has answered.</param>
     /// <param name="leader">The peer id of the node to which the command was forwarded; empty if it was not.</param>
     public void Learn(GrantedServices home, LeaderLink? from, ReadOnlySpan<byte> leader)
     {

@@ -8,9 +8,9 @@ namespace Wetware.Client;
 internal static class LostCommand
 {
     /// <summary>Waits for the next node, to which the command can be sent again.</summary>
-    /// <param name="source">The nodes.</param>
-    /// <param name="services">The lost node.</param>
-    /// <param name="wasLost">Whether it was known to be lost before the attempt.</param>
+    /// <param name="source">Provides the next node.</param>
+    /// <param name="services">The services of the lost node.</param>
+    /// <param name="wasLost">Whether the node was known to be lost before the attempt.</param>
     /// <param name="lost">The failure of the attempt.</param>
     /// <param name="stop">Stops waiting.</param>
     /// <exception cref="WetwareException">There is no other node, and the outcome is unknown.</exception>

@@ -35,18 +35,18 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
 
     /// <summary>Encodes the command. The bytes are valid until the next call.</summary>
     /// <param name="session">Its command session; 0 if it <see cref="IsIdempotent"/>.</param>
-    /// <param name="number">Its number there.</param>
-    /// <exception cref="Core.WetwareException">It is too large.</exception>
+    /// <param name="number">Its number in that session.</param>
+    /// <exception cref="Core.WetwareException">The command is too large.</exception>
     public abstract ReadOnlyMemory<byte> Encode(ulong session, ulong number);
 
     /// <summary>
-    /// Called with the status of each reply. Returns true if the group has refused only the encoding, which had no effect. The next
-    /// <see cref="Encode"/> then uses one that every level takes.
+    /// Called with the status of each reply. Returns true if the group has refused the command only because of its encoding, so that the
+    /// command had no effect. The next <see cref="Encode"/> then uses an encoding that every cluster level accepts.
     /// </summary>
     public virtual bool TryFallBack(TStatus status) => false;
 
-    /// <summary>Reads the state machine's reply into this command, and returns its status.</summary>
-    /// <exception cref="Capnp.DecodeException">It is malformed.</exception>
+    /// <summary>Reads the cluster's reply into this command, and returns its status.</summary>
+    /// <exception cref="Capnp.DecodeException">The reply is malformed.</exception>
     public abstract TStatus ReadReply(ReadOnlyMemory<byte> reply);
 
     /// <summary>Prepares the object for its pool.</summary>

@@ -66,7 +66,7 @@ internal sealed class PinnedCommands : IQueueCommands
 
     /// <summary>Sends a routed command. Returns null if it had no effect because a queue has moved, and must be routed again.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="since">The time of its first attempt.</param>
+    /// <param name="since">The timestamp of the command's first attempt.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<QueueReply?> TrySendAsync(QueueCommand command, long since, CancellationToken cancellationToken)
@@ -211,7 +211,7 @@ internal sealed class PinnedCommands : IQueueCommands
             }
             catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
             {
-                // Nodes of earlier versions have only one group.
+                // A node of an older release lacks this call, and has only group 1.
             }
 
             return homes;
@@ -250,7 +250,7 @@ internal sealed class PinnedCommands : IQueueCommands
     }
 
     /// <summary>
-    /// Adds the placement group to the ids of the queues in an answer. The state machine does not know which group it is in.
+    /// Adds the placement group to the ids of the queues in an answer. The queue state does not know which group it is in.
     /// </summary>
     private static QueueAnswer In(GroupId group, QueueAnswer answer)
     {

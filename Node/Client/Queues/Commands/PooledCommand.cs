@@ -91,7 +91,9 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
     /// <summary>Starts a transaction. The caller adds its operations, which must be for one group.</summary>
     /// <param name="operations">Their number.</param>
-    /// <param name="isStable">Whether their bytes stay as they are even after the caller has stopped waiting.</param>
+    /// <param name="isStable">
+    /// Whether the bytes of the operations stay unchanged even after the caller has stopped waiting, so that they need no copy.
+    /// </param>
     public static PooledCommand Transact(int operations, bool isStable = false)
     {
         var pending = Pool<PooledCommand>.Rent();
@@ -277,7 +279,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
     /// <summary>Copies this command's outcomes from the reply to the batch in which it was sent. The batch must have succeeded.</summary>
     /// <param name="batch">The batch.</param>
-    /// <param name="first">The position of this command's first operation there.</param>
+    /// <param name="first">The position of this command's first operation in the batch.</param>
     public void ReadReply(PooledCommand batch, int first)
     {
         Invariant.Check(batch.Status == QueueStatus.Ok);

@@ -8,7 +8,8 @@ using Wetware.Rpc;
 namespace Wetware.Client;
 
 /// <summary>
-/// Delivers queries to the current node of a session: by RPC, or directly if the node is in this process. Safe for concurrent use.
+/// Delivers queries to the node to which a session is connected at that moment: by RPC, or directly if the node is in this process. Safe
+/// for concurrent use.
 /// </summary>
 internal sealed class QueueCalls(PinnedSession source)
 {

@@ -5,11 +5,11 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// The commands and queries of the replicated state machine that holds the queues and keys, for programs that need more than
+/// The commands and queries of the replicated queues and keys, for applications that need more than
 /// <see cref="MessageQueue"/>. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// A command that is in progress when the cluster is restored fails. Programs that keep lease tokens or offsets must discard them when
+/// A command that is in progress when the cluster is restored fails. Applications that keep lease tokens or offsets must discard them when
 /// <see cref="WetwareClient.Incarnation"/> changes.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -48,14 +48,14 @@ public sealed class QueueCommands : IQueueCommands
 
     /// <summary>Executes a command exactly once, even if an answer is lost or the leader changes.</summary>
     /// <exception cref="WetwareException">
-    /// The session does not include the queues, the command or a payload exceeds a limit, or no quorum answered for a minute. The reason
-    /// tells which.
+    /// The session does not include the queues, the command or a payload exceeds a limit, or no quorum answered within <c>OutageMax</c> (by
+    /// default a minute). The exception's reason tells which.
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled. The command may still take effect.</exception>
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default) =>
         Current.ExecuteAsync(command, cancellationToken);
 
-    /// <summary>Answers a query: linearizably, unless it is stale.</summary>
+    /// <summary>Answers a query: linearizably, unless its <c>IsStale</c> is set. One replica then answers from its own state.</summary>
     /// <exception cref="WetwareException">The session does not include the queues, or the node was lost or has no quorum.</exception>
     public Task<QueueAnswer> QueryAsync(QueueQuery query, CancellationToken cancellationToken = default) =>
         query is { Queue.Value: 0 }

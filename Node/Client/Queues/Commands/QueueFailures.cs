@@ -8,7 +8,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Converts rejections by the queues' state machine to exceptions, and checks limits before a command is sent.</summary>
+/// <summary>Converts the cluster's rejections of queue commands to exceptions, and checks limits before a command is sent.</summary>
 internal static class QueueFailures
 {
     /// <exception cref="WetwareException">The name is too long.</exception>
@@ -16,7 +16,9 @@ internal static class QueueFailures
         PeerText.Require("the name of a queue", Encoding.UTF8.GetByteCount(name), ExceededLimit.Of(QueueLimits.QueueNameBytesMax));
 
     /// <summary>Checks a message and creates its operation.</summary>
-    /// <exception cref="WetwareException">A part exceeds a limit, or the queue requires a key and the message has none.</exception>
+    /// <exception cref="WetwareException">
+    /// A part of the message exceeds a limit, or the message has no key although the queue has deduplication, or the other way round.
+    /// </exception>
     public static QueueOperation Publish(QueueBinding binding, ReadOnlyMemory<byte> payload, in PublishOptions options)
     {
         var queue = binding.Queue;

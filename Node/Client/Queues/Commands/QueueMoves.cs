@@ -13,7 +13,8 @@ namespace Wetware.Client;
 internal sealed class QueueMoves(ISessionSource source)
 {
     /// <summary>
-    /// While a queue is moving, the command is sent to its old group again after this many pauses, because a recovery can cancel the split.
+    /// How often a client pauses and asks for the new group of a moving queue. After that, it sends its command to the old group again,
+    /// because a recovery may have cancelled the split.
     /// </summary>
     private const int PausesMax = 20;
 
@@ -35,11 +36,11 @@ internal sealed class QueueMoves(ISessionSource source)
     public QueueCommand Follow(QueueCommand command) => _next is { Count: > 0 } next ? Follow(next, command) : command;
 
     /// <summary>Asks the cluster where queues have gone, after a group has answered that they are moving or unknown.</summary>
-    /// <param name="status">The answer to a request.</param>
+    /// <param name="status">The status with which a group has refused a request.</param>
     /// <param name="queues">The queues of the request.</param>
-    /// <param name="since">The time of its first attempt.</param>
+    /// <param name="since">The timestamp of the request's first attempt.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>Whether to send it again.</returns>
+    /// <returns>Whether to send the request again.</returns>
     /// <exception cref="WetwareException">The split takes too long.</exception>
     public async Task<bool> LearnAsync(QueueStatus status, QueueId[] queues, long since, CancellationToken cancellationToken)
     {
@@ -157,7 +158,7 @@ internal sealed class QueueMoves(ISessionSource source)
         }
         catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
         {
-            // Nodes of earlier versions move no queues.
+            // A node of an older release lacks this call, and never moves queues.
         }
 
         return true;

@@ -22,8 +22,8 @@ internal sealed class QueueTelemetry
     private readonly QueueLabels _publisherLabels = new();
 
     /// <summary>
-    /// The metric labels of consumed queues. They have their own limit, so that publishing to many queues does not use up the labels that
-    /// consumers need.
+    /// The metric labels of consumed queues. They have a limit of their own on distinct labels, so that publishing to many queues does not
+    /// use up the labels that consumers need.
     /// </summary>
     public QueueLabels ConsumerLabels { get; } = new();
 

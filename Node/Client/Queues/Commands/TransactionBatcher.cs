@@ -11,11 +11,11 @@ namespace Wetware.Client;
 /// concurrent use.
 /// </summary>
 /// <param name="sender">Sends the commands.</param>
-/// <param name="allInFlight">The batches in flight for all placement groups (shards) of the client.</param>
+/// <param name="allInFlight">The number of batches in flight for all placement groups (shards) of the client.</param>
 internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allInFlight)
     : CommandBatcher<PooledCommand, QueueStatus>(allInFlight)
 {
-    /// <summary>The maximum number of operations in a batch. The state machine applies that many in a fraction of a millisecond.</summary>
+    /// <summary>The maximum number of operations in a batch. A replica applies that many in a fraction of a millisecond.</summary>
     private const int OperationsMax = 512;
 
     /// <summary>The maximum bytes of payloads in a batch. A larger transaction is sent alone.</summary>
@@ -30,8 +30,8 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     protected override bool CouldOvertake => !sender.KeepsOrder;
 
     /// <summary>
-    /// Whether a command is a single put. Puts are not batched with messages, because a split does not move a queue that has shared a
-    /// transaction with a key.
+    /// Whether a command is a single put. Puts are not batched with messages, because a queue that has shared a transaction with a key is
+    /// left behind when its placement group is split.
     /// </summary>
     public static bool IsPut(PooledCommand command) => command.Operations is [{ Kind: OperationKind.Put }];
 

@@ -44,7 +44,7 @@ public sealed record HandlerOptions
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Called on any thread for each error after which the consumer goes on: a <see cref="MessageException"/>, a damaged message, or an
+    /// Called on any thread for each error after which the consumer continues: a <see cref="MessageException"/>, a damaged message, or an
     /// outage. By default, each error goes to the logger of the node or the .NET host, or to standard error if there is no logger. If the
     /// callback throws, the consumer drains and ends with that exception.
     /// </summary>

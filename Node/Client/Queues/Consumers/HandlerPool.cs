@@ -12,8 +12,8 @@ namespace Wetware.Client;
 internal sealed class HandlerPool : IDisposable
 {
     /// <summary>
-    /// The maximum number of handlers that can keep running after their timeouts without counting against the concurrency limit. Any
-    /// further hung handlers do count, so the consumer eventually gets stuck.
+    /// The maximum number of hung handlers (those that still run after their timeout and its grace period) that can keep running without
+    /// counting against the concurrency limit. Any further hung handlers do count, so the consumer eventually gets stuck.
     /// </summary>
     private const int HungMax = 64;
 
@@ -76,7 +76,8 @@ internal sealed class HandlerPool : IDisposable
     public bool IsStopping => Stopping.IsCancellationRequested;
 
     /// <summary>
-    /// Whether the consumer has started to lease: the cluster has accepted a lease command, or the consumer reads a partitioned queue.
+    /// Whether the consumer has started to lease: the cluster has accepted a lease command, or the consumer reads a partitioned queue,
+    /// where it may be assigned no partition to lease from.
     /// </summary>
     public bool HasLeased
     {
@@ -127,7 +128,8 @@ internal sealed class HandlerPool : IDisposable
     }
 
     /// <summary>
-    /// Whether a message that must be leased alone could start at once: a handler is free, and no other such message is held.
+    /// Whether a message that must be leased alone could start at once: a handler is free, and no other such message is held. A message
+    /// must be leased alone if an earlier lease on it has expired, because the message may have crashed its consumer.
     /// </summary>
     public bool CanStartAlone
     {
@@ -154,7 +156,9 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
-    /// <summary>Handles a message whose bytes are valid during this call.</summary>
+    /// <summary>
+    /// Schedules a message for a handler. The message's bytes are copied, so they need to be valid only during this call.
+    /// </summary>
     public void Add(LeaseSource source, in LeasedMessage message)
     {
         lock (_gate)
@@ -164,7 +168,7 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
-    /// <summary>Handles the message of a lease.</summary>
+    /// <summary>Schedules the message of a lease for a handler.</summary>
     public void Add(Lease lease)
     {
         lock (_gate)
@@ -272,7 +276,7 @@ internal sealed class HandlerPool : IDisposable
     }
 
     /// <summary>Called when the lease of a slot has ended.</summary>
-    /// <returns>Whether the slot is used again.</returns>
+    /// <returns>Whether the slot will be used again; false once the pool is disposed.</returns>
     public bool Free(HandlerSlot slot)
     {
         lock (_gate)

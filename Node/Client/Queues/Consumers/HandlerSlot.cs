@@ -39,7 +39,10 @@ internal sealed class HandlerSlot
     /// <summary>The lease of the slot's message; null while the slot is free.</summary>
     public Lease? Lease { get; set; }
 
-    /// <summary>A counter that changes when a handler returns, so that a message that is used afterwards can be detected.</summary>
+    /// <summary>
+    /// A counter that changes when a handler returns, so that a <c>QueueMessage</c> can detect that it is used after its handler has
+    /// returned.
+    /// </summary>
     public int Version => _version;
 
     /// <summary>Makes the lease for a message, with a copy of its bytes.</summary>

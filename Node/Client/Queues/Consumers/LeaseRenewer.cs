@@ -7,7 +7,7 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Extends the leases of one consumer from one timer, each no later than after a third of its visibility timeout. It refers to their
-/// holders weakly, so a lease that the program can no longer reach expires after the next garbage collection. A lease that could not be
+/// holders weakly, so a lease that the application no longer refers to expires after the next garbage collection. A lease that could not be
 /// extended within a whole visibility timeout counts as lost. Safe for concurrent use.
 /// </summary>
 /// <param name="commands">Extends the leases.</param>

@@ -20,7 +20,7 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
     /// </summary>
     public QueueBinding Binding { get; private set; } = null!;
 
-    /// <summary>Extends the leases of the current binding.</summary>
+    /// <summary>Extends the leases that were granted through <c>Binding</c>.</summary>
     public LeaseRenewer Renewer { get; private set; } = null!;
 
     /// <summary>What <see cref="FillAsync"/> has leased.</summary>

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Client;
 
 /// <summary>
-/// A consumer has failed with one message, and goes on with the others. The inner exception is that of the handler, the serializer or the
-/// ack. The reason is a conflict if the lease was lost.
+/// A consumer has failed to process one message, and continues with the others. The inner exception is that of the handler, the serializer
+/// or the ack. The reason is a conflict if the lease was lost.
 /// </summary>
 public sealed class MessageException : WetwareException
 {

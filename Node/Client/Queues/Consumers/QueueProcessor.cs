@@ -18,7 +18,7 @@ internal static class QueueProcessor
     private const int EarlyWaitsMax = 16;
 
     /// <summary>
-    /// How long a lease command can go on after the consumer was told to stop. A cancelled command would leave its messages leased.
+    /// How long a lease command can continue after the consumer was told to stop. A cancelled command would leave its messages leased.
     /// </summary>
     private static readonly TimeSpan s_lastLeaseMax = TimeSpan.FromSeconds(2);
 
@@ -53,7 +53,7 @@ internal static class QueueProcessor
         Validate(handler, options);
         var count = Math.Min(options.Concurrency + options.Prefetch, QueueLimits.LeaseCountMax);
 
-        // The pool prefetches nothing itself: prefetched messages wait in the feeds of their partitions.
+        // The pool prefetches nothing itself: prefetched messages wait in the PartitionFeed of their partition.
         var owner = queue.Partitions[0].Binding.Commands.Session.Owner;
         return RunAsync(new(handler, options with { Prefetch = 0 }, owner, stop), pool => FeedAsync(queue, pool, count));
     }
@@ -110,8 +110,8 @@ internal static class QueueProcessor
         using var late = new CancellationTokenSource();
         using var stopping = pool.Guard.Register(() => late.CancelAfter(s_lastLeaseMax), pool.Stopping);
 
-        // Some messages are leased only to a consumer that holds no others. This is how long such a message has blocked this consumer,
-        // counted since one of the consumer's leases last ended.
+        // A message that may have crashed its last consumer is leased only to a consumer that holds no others. The variable counts how long
+        // such a message has blocked this consumer since one of the consumer's leases last ended.
         var blocked = TimeSpan.Zero;
         var earlyWaits = 0;
         while (!pool.IsStopping)

@@ -21,9 +21,9 @@ internal static class DeadLetterCheck
     }
 
     /// <summary>Why dead letters cannot move from a queue that has just been opened; null if they can, or if that is unknown.</summary>
-    /// <param name="queue">Its name.</param>
+    /// <param name="queue">The name of the opened queue.</param>
     /// <param name="options">Its options; null to ask for them.</param>
-    /// <param name="find">Finds a queue in its placement group.</param>
+    /// <param name="find">Finds a queue by its name, in the placement group of the opened queue.</param>
     public static async Task<string?> WarnAsync(string queue, QueueOptions? options, Func<string, Task<QueueInfo?>> find)
     {
         try

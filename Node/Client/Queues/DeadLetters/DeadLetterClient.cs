@@ -16,7 +16,9 @@ public sealed class DeadLetterClient
     internal DeadLetterClient(MessageQueue queue) => _queue = queue;
 
     /// <summary>Reads the dead letters, those in the queue itself first.</summary>
-    /// <exception cref="WetwareException">The queue was deleted, the session may not consume a queue, or no quorum answered.</exception>
+    /// <exception cref="WetwareException">
+    /// The queue was deleted, the session lacks the right to consume the queue or its dead-letter queue, or no quorum answered.
+    /// </exception>
     public async IAsyncEnumerable<ScannedMessage> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var search = await DeadLetterSearch.BeginAsync(_queue, cancellationToken).ConfigureAwait(false);
@@ -33,12 +35,13 @@ public sealed class DeadLetterClient
     }
 
     /// <summary>
-    /// Delivers all dead letters in their source queue again, each exactly once, also if several callers retry. Their attempts start from
-    /// zero, and they keep their headers, priority and group. One that has moved gets a new offset.
+    /// Delivers all dead letters in their source queue again, each exactly once, even if several callers retry at the same time. Their
+    /// attempts start from zero, and they keep their headers, priority and group. A dead letter that had moved to the dead-letter queue
+    /// gets a new offset.
     /// </summary>
     /// <exception cref="WetwareException">
-    /// The source queue is full or was deleted, the session may not manage it, or no quorum answered. Some may have been retried, and the
-    /// call can be repeated.
+    /// The source queue is full or was deleted, the session lacks the right to manage it, or no quorum answered. Some may have been
+    /// retried, and the call can be repeated.
     /// </exception>
     public Task<RetryResult> RetryAllAsync(CancellationToken cancellationToken = default) =>
         RetryAllAsync(progress: null, cancellationToken);
@@ -66,7 +69,7 @@ public sealed class DeadLetterClient
     /// <param name="cancellationToken">Stops waiting. Some may have been removed.</param>
     /// <returns>The number of removed messages.</returns>
     /// <exception cref="WetwareException">
-    /// An offset names no dead letter, the session may not manage the queue that has it, or no quorum answered.
+    /// An offset names no dead letter, the session lacks the right to manage the queue that stores the dead letter, or no quorum answered.
     /// </exception>
     public async Task<long> DropAsync(IEnumerable<ulong> offsets, CancellationToken cancellationToken = default)
     {

@@ -36,7 +36,8 @@ internal sealed class DeadLetterSearch
         }
         catch (WetwareException failure) when (failure.Reason is FailureReason.NotFound or FailureReason.Denied)
         {
-            // Without the dead-letter queue, the session can still use the dead letters that have stayed in their own queue.
+            // If the dead-letter queue is missing or denied, the session can still use the dead letters that have stayed in their own
+            // queue.
             return new(binding, own, other: null, failure.Reason == FailureReason.Denied ? failure : null);
         }
     }

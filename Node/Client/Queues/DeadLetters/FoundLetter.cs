@@ -3,8 +3,10 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>A dead letter, with where it is and the queue to which a retry returns it.</summary>
-/// <param name="Message">The message, with the offset by which the searched queue names it.</param>
-/// <param name="Queue">The queue that has it.</param>
-/// <param name="Offset">Its offset there.</param>
+/// <param name="Message">
+/// The message, with its offset in the searched queue. If it has moved out of that queue, this is the offset that it had there.
+/// </param>
+/// <param name="Queue">The queue that stores the message.</param>
+/// <param name="Offset">The message's offset in the queue that stores it.</param>
 /// <param name="Source">The queue to which a retry moves it back; null if it has stayed in its original queue.</param>
 internal readonly record struct FoundLetter(ScannedMessage Message, QueueInfo Queue, ulong Offset, string? Source);

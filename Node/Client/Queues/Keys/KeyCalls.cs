@@ -17,8 +17,10 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
     /// <summary>Sets the value of a key, and returns the revision.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="owner">The buffer with the value, whose ownership passes; null if the value is the caller's.</param>
-    /// <param name="options">Its lifetime, and a condition.</param>
+    /// <param name="owner">
+    /// The pooled buffer with the value, which this method takes over; null if the caller owns the value's memory.
+    /// </param>
+    /// <param name="options">The key's time to live, its expected revision, and an idempotency key.</param>
     /// <param name="stop">Stops waiting.</param>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<ulong> PutAsync(
@@ -86,7 +88,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             stop
         );
 
-    /// <summary>Writes the value of a key, and returns its revision; 0 if it does not exist.</summary>
+    /// <summary>Copies the value of a key into a buffer, and returns its revision; 0 if it does not exist.</summary>
     public ValueTask<ulong> GetAsync(string key, IBufferWriter<byte> value, CancellationToken stop) =>
         GetAsync(
             key,

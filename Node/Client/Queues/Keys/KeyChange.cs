@@ -6,8 +6,8 @@ namespace Wetware.Client;
 /// <param name="Value">The new value; empty if there is none.</param>
 /// <param name="Revision">
 /// The revision of the change. All changes of a transaction or a batch share one revision, so a watch from the next revision can miss some.
-/// To continue later, watch from this revision, and skip its changes that you have already handled. Do not continue from the revision of a
-/// key in the listing after a reset.
+/// To continue later, watch from this revision, and skip its changes that you have already handled. After a reset, the watch lists the
+/// existing keys in the order of their names, each with the revision of its last change. Do not continue from such a revision.
 /// </param>
 public sealed record KeyChange(KeyChangeKind Kind, string Key, ReadOnlyMemory<byte> Value, ulong Revision)
 {

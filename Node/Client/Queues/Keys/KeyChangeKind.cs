@@ -10,8 +10,8 @@ public enum KeyChangeKind
     Deleted,
 
     /// <summary>
-    /// Changes may be missing before this one, because the watcher was away for too long. Discard all keys that you know; a listing of the
-    /// existing keys follows.
+    /// Changes may be missing before this one, because the watch has fallen too far behind or the cluster was restored. A watch without a
+    /// start revision also begins with a reset. Discard all keys that you know; a listing of the existing keys follows.
     /// </summary>
     Reset,
 

@@ -59,7 +59,7 @@ public sealed class KeyClient : IKeyClient
     public Task<KeyEntry?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         Calls.GetAsync(key, cancellationToken).AsTask();
 
-    /// <summary>Writes the value of a key to a buffer, without an allocation.</summary>
+    /// <summary>Reads the value of a key into a buffer, without an allocation.</summary>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
     /// <param name="value">Receives the value, on any thread, before the task ends.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -128,7 +128,9 @@ public sealed class KeyClient : IKeyClient
         return await change.Delete(key).CommitKeyAsync(cancellationToken).ConfigureAwait(false) > 0;
     }
 
-    /// <summary>The keys with a prefix, in the order of their bytes. Keys that change meanwhile may be old or new.</summary>
+    /// <summary>
+    /// The keys with a prefix, in the order of their bytes. A key that changes during the listing may appear with its old or its new value.
+    /// </summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     public async IAsyncEnumerable<KeyEntry> ListAsync(
         string prefix = "",
@@ -147,12 +149,16 @@ public sealed class KeyClient : IKeyClient
     /// <summary>
     /// The changes of keys with a prefix, in their order, without gaps. The watch continues when its node is lost. If it falls too far
     /// behind, or the cluster is restored, it yields a <see cref="KeyChangeKind.Reset"/> and then all existing keys. It waits through an
-    /// outage of any length, and reports it to the logger of the node or client, or else to standard error.
+    /// outage of any length, and reports the outage to the logger of the node or client, or else to standard error.
     /// </summary>
     /// <param name="prefix">The start of the keys; empty for all.</param>
-    /// <param name="from">The first revision. By default, it starts with a reset and all existing keys.</param>
+    /// <param name="from">
+    /// The first revision whose changes are yielded. With 0, the watch starts with a reset and all existing keys.
+    /// </param>
     /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="WetwareException">The watch is refused, for example because the account may not read the keys.</exception>
+    /// <exception cref="WetwareException">
+    /// The watch is refused, for example because the account lacks the right to read the keys.
+    /// </exception>
     public IAsyncEnumerable<KeyChange> WatchAsync(string prefix = "", ulong from = 0, CancellationToken cancellationToken = default) =>
         ListAndWatchAsync(prefix, from, cancellationToken).Where(static change => change.Kind != KeyChangeKind.Listed);
 
@@ -199,8 +205,8 @@ public sealed class KeyClient : IKeyClient
     /// </summary>
     /// <remarks>
     /// The cluster's clock advances only with commands, so a read just after a restart sees the time of the stop. If this host's clock says
-    /// that a key has expired, a command without effect lets the cluster decide. This host's clock decides only if the caller cannot write,
-    /// or uses stale reads.
+    /// that a key has expired, this method sends a command without effect, which advances the cluster's clock, and so lets the cluster
+    /// decide. This host's clock decides only if the caller cannot write, or uses stale reads.
     /// </remarks>
     internal async Task<KeyEntry?> GetUnexpiredAsync(string key, TimeProvider time, CancellationToken cancellationToken)
     {

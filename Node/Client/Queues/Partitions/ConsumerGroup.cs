@@ -5,8 +5,8 @@ namespace Wetware.Client;
 
 /// <summary>
 /// One consumer's membership in the set of consumers of a partitioned queue. Each consumer has a key that expires unless it is renewed, and
-/// watches the keys of all consumers. For a moment, consumers can disagree about the members. That is harmless, because a message has one
-/// lease at a time.
+/// watches the keys of all consumers. For a moment, consumers can disagree about which consumers are members of the set. That is harmless,
+/// because a message has one lease at a time.
 /// </summary>
 internal sealed class ConsumerGroup : IAsyncDisposable
 {
@@ -37,7 +37,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
         _work = Task.WhenAll(ReportAsync(RenewAsync(timeToLive)), ReportAsync(WatchAsync()));
     }
 
-    /// <summary>Reads the members.</summary>
+    /// <summary>Returns the current state of the set of consumers.</summary>
     /// <returns>
     /// The index of this consumer among them, or -1; their number; and a task that ends with their next change, or fails with the reason
     /// why the membership has ended.

@@ -57,7 +57,8 @@ internal sealed class PartitionFeed(MessageQueue partition, ConsumeOptions optio
     }
 
     /// <summary>
-    /// Stops the feed. A lease in progress is not cancelled, which would cost its messages an attempt; it is given back when it arrives.
+    /// Stops the feed. A lease command in flight is not cancelled, because that would cost its messages an attempt. They are given back
+    /// when the reply arrives.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

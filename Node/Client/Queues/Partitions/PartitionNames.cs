@@ -12,7 +12,7 @@ internal static class PartitionNames
 
     /// <summary>The number of partitions of a queue; 0 if it does not exist.</summary>
     /// <param name="queue">Its name.</param>
-    /// <param name="all">The names of queues, the oldest first.</param>
+    /// <param name="all">The names of the existing queues, the oldest first.</param>
     public static int Count(string queue, IEnumerable<string> all)
     {
         var firsts = Enumerable.Range(1, PartitionedQueue.PartitionsMax).ToDictionary(count => Of(queue, 1, count), StringComparer.Ordinal);

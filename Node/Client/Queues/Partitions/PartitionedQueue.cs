@@ -7,8 +7,8 @@ using Wetware.Core;
 namespace Wetware.Client;
 
 /// <summary>
-/// Several queues under one name. Messages with the same group or key go to the same partition, and the consumers divide the partitions
-/// among themselves. Each partition is an ordinary queue with all its guarantees. Safe for concurrent use.
+/// Several queues under one name. Messages with the same message group or deduplication key go to the same partition, and the consumers
+/// divide the partitions among themselves. Each partition is an ordinary queue with all its guarantees. Safe for concurrent use.
 /// </summary>
 public sealed class PartitionedQueue : IMessageQueue
 {
@@ -36,7 +36,8 @@ public sealed class PartitionedQueue : IMessageQueue
     public IReadOnlyList<MessageQueue> Partitions { get; }
 
     /// <summary>
-    /// Chooses the partition for a message: by its group, key or idempotency key, or else round-robin. Use it for transactions.
+    /// Chooses the partition for a message: by its group, key or idempotency key, or else round-robin. Use it to get the queue to which a
+    /// transaction publishes.
     /// </summary>
     public MessageQueue Choose(PublishOptions options = default)
     {
@@ -74,8 +75,8 @@ public sealed class PartitionedQueue : IMessageQueue
 
     /// <summary>
     /// Leases the messages of this consumer's share of the partitions, until the token is cancelled. The shares change when a consumer
-    /// starts or stops, or was silent for <see cref="ConsumeOptions.Visibility"/>. Leases stay valid when their partition moves. A
-    /// partition without a quorum is retried, as long as another partition of this consumer has a quorum.
+    /// starts or stops, or was silent for <see cref="ConsumeOptions.Visibility"/>. Leases stay valid when their partition is assigned to
+    /// another consumer. A partition without a quorum is retried, as long as another partition of this consumer has a quorum.
     /// </summary>
     /// <inheritdoc cref="MessageQueue.ConsumeAsync"/>
     public IAsyncEnumerable<Lease> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default) =>

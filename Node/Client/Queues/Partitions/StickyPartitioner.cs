@@ -4,7 +4,8 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Chooses partitions round-robin. Only messages for one placement group (shard) can share a command. So while messages come fast, several
-/// in a row go to one partition, as with Kafka's sticky partitioner. Each partition gets equally many in a round. Safe for concurrent use.
+/// in a row go to one partition, as with Kafka's sticky partitioner. Each partition gets equally many messages in a round. Safe for
+/// concurrent use.
 /// </summary>
 /// <param name="count">The number of partitions.</param>
 /// <param name="isSpread">Whether the partitions are in several groups. Otherwise, each message goes to the next partition.</param>
