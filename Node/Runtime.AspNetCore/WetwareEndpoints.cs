@@ -24,7 +24,10 @@ public static class WetwareEndpoints
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
         + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
-    /// <summary>Maps the HTTP API, and optionally the dashboard and the probes. The address of a request never gives it a right.</summary>
+    /// <summary>
+    /// Maps the HTTP API, and optionally the dashboard and the probes. A request never gets a right from the address that it comes from,
+    /// not even from localhost.
+    /// </summary>
     /// <param name="routes">The application, or a group for a prefix. Its services must have a <see cref="WetwareRuntime"/>.</param>
     /// <param name="options">What to serve, and to whom; the defaults if null.</param>
     /// <returns>All mapped endpoints, for conventions such as <c>RequireHost</c>.</returns>
@@ -48,8 +51,8 @@ public static class WetwareEndpoints
     }
 
     /// <summary>
-    /// Maps the endpoints for a host whose node can be replaced at run time. Also returns the dashboard's API, to which the host can add
-    /// routes.
+    /// Maps the endpoints for an application whose node can be replaced at run time. Also returns the dashboard's API, to which that
+    /// application can add routes.
     /// </summary>
     internal static (IEndpointConventionBuilder All, HttpApi Dashboard) Map(
         IEndpointRouteBuilder routes,

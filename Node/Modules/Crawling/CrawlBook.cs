@@ -23,7 +23,8 @@ internal sealed class CrawlBook(CrawlStore store)
     private static readonly RetryPolicy s_retry = RetryPolicy.Default with { AttemptsMax = RetryPolicy.Default.AttemptsMax + 2 };
 
     /// <summary>
-    /// How long the status reports a shortage of file descriptors. It exceeds the pause between a waiting request's retries.
+    /// How long the status reports a shortage of file descriptors. It is longer than the pause between an HTTP request's attempts to get
+    /// one.
     /// </summary>
     private static readonly TimeSpan s_scarceFor = TimeSpan.FromSeconds(2);
 
@@ -63,7 +64,7 @@ internal sealed class CrawlBook(CrawlStore store)
     public Task<T> RunExclusiveAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.RunContinuationsAsynchronously, _exclusive);
 
-    /// <summary>Records that a new request waits for a file descriptor.</summary>
+    /// <summary>Records that a new HTTP request waits for a file descriptor.</summary>
     public void NoteDescriptorWait() => Volatile.Write(ref _scarceAt, store.Time.GetTimestamp());
 
     /// <summary>
@@ -99,7 +100,9 @@ internal sealed class CrawlBook(CrawlStore store)
         return last.HasEnded ? last with { Hosts = [.. last.Hosts.Take(hosts)] } : status;
     }
 
-    /// <summary>Says in the status of a running crawl for which hosts it waits, and why.</summary>
+    /// <summary>
+    /// If the crawl is running and its status has no reason yet, sets the reason to the web hosts that the crawl waits for, and why.
+    /// </summary>
     public async Task<CrawlStatus> ExplainWaitAsync(CrawlStatus status)
     {
         if (status is not { State: CrawlState.Running, Reason: "" })
@@ -138,7 +141,7 @@ internal sealed class CrawlBook(CrawlStore store)
         return [.. await Task.WhenAll(crawls).ConfigureAwait(false)];
     }
 
-    /// <summary>The plan of a crawl.</summary>
+    /// <summary>Builds what workers need to run a crawl: its queues, its options, and the scope of URLs that it may fetch.</summary>
     /// <param name="id">The crawl.</param>
     /// <param name="authorities">The hosts of its start URLs.</param>
     /// <param name="cancellationToken">Cancels the wait for the compilation of its patterns.</param>
@@ -185,8 +188,8 @@ internal sealed class CrawlBook(CrawlStore store)
     }
 
     /// <summary>
-    /// Tells the frontier (the queue of a crawl's waiting URLs) whether the crawl is paused or loading, so that other crawls do not wait
-    /// for its turns at a host.
+    /// Tells the frontier (the queue of a crawl's waiting URLs) whether the crawl is paused or loading, so that other crawls of the same
+    /// web host do not wait for it to take its turn.
     /// </summary>
     /// <returns>False if a partition does not exist yet.</returns>
     public async Task<bool> TellPauseAsync(CrawlStatus status, CancellationToken cancellationToken)
@@ -202,7 +205,8 @@ internal sealed class CrawlBook(CrawlStore store)
     }
 
     /// <summary>
-    /// Ends a crawl if it has no open URLs. One command acks a URL and adds its links, so a crawl without open URLs never gets new ones.
+    /// Ends a crawl if it has no open (waiting or leased) URLs. One command acks a URL and adds its links, so a crawl without open URLs
+    /// never gets new ones.
     /// </summary>
     public async Task FinishAsync(CrawlStatus seen, CancellationToken cancellationToken)
     {
@@ -351,7 +355,7 @@ internal sealed class CrawlBook(CrawlStore store)
         }
     }
 
-    /// <summary>Adds the counts of a crawl's frontier; null if a partition is missing.</summary>
+    /// <summary>Returns the status with the current counts of the crawl's frontier filled in; null if a partition is missing.</summary>
     private async Task<CrawlStatus?> CountAsync(CrawlStatus status, int hosts, bool isLinear = false)
     {
         // The first partition has a replica on this node, and is deleted first. If it is gone, the crawl has been cleaned up, and no other

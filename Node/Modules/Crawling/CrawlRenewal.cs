@@ -6,8 +6,8 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// New options with which a crawl that runs on a single node is resumed. They apply from the first request, and are not stored. The caller
-/// ensures that they differ from the stored ones only in how pages are requested.
+/// New options with which a crawl that runs on a single node is resumed. They apply from the first HTTP request after the resumption, and
+/// are not stored. The caller ensures that they differ from the stored ones only in how pages are requested.
 /// </summary>
 internal sealed record CrawlRenewal(ulong Id, CrawlRequest Request)
 {

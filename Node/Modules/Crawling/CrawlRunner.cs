@@ -9,26 +9,27 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// This node's part in the crawls of the cluster. It watches their replicated state, and keeps a <see cref="CrawlWork"/> for each open one.
+/// This node's part in the crawls of the cluster. It watches their replicated state, and keeps a <see cref="CrawlWork"/> for each open
+/// crawl: one that has not yet ended and been cleaned up.
 /// </summary>
 /// <param name="book">Reads the replicated state of crawls.</param>
-/// <param name="changed">Completes when the replica next changes.</param>
+/// <param name="changed">Returns a task that completes when this node's replica of that state next changes.</param>
 /// <param name="version">Returns a number that changes whenever a key or the set of queues changes. Messages alone start no crawl.</param>
-/// <param name="roms">The programs of crawls.</param>
+/// <param name="roms">Loads the WebAssembly programs of crawls.</param>
 /// <param name="heap">Is told when a crawl's memory has become garbage.</param>
 /// <param name="logger">The logger for the start and end of crawls.</param>
 internal sealed class CrawlRunner(CrawlBook book, Func<Task> changed, Func<ulong> version, RomLoader roms, Heap heap, ILogger logger)
     : IAsyncDisposable
 {
     /// <summary>
-    /// Requests of crawls wait once this many eighths of the process's file descriptors are in use. The rest is for peers, clients and
-    /// files.
+    /// New HTTP requests of crawls wait once this many eighths of the process's file descriptors are in use. The rest is for peers, clients
+    /// and files.
     /// </summary>
     private const int DescriptorEighthsMax = 5;
 
     /// <summary>
-    /// After this many checks in a row that find no crawl, checks use the longest interval. The changes that wake the runner are
-    /// then the application's own writes.
+    /// After this many checks in a row that find no crawl, checks use the longest interval. The runner is then evidently woken only by the
+    /// application's own writes, which need no quick reaction.
     /// </summary>
     private const int VainChecksMax = 20;
 

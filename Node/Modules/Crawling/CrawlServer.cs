@@ -16,7 +16,7 @@ namespace Wetware.Host.Services.Crawling;
 /// </summary>
 /// <param name="book">The crawls.</param>
 /// <param name="starter">Creates crawls.</param>
-/// <param name="bytecode">Checks programs.</param>
+/// <param name="bytecode">Validates the WebAssembly programs of a new crawl.</param>
 /// <param name="rights">The rights of the session.</param>
 internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, BytecodeStore bytecode, SessionRights rights) : CrawlService.IServer
 {

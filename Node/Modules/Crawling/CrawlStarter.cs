@@ -21,7 +21,10 @@ internal sealed class CrawlStarter(CrawlBook book)
     /// <summary>The hosts that this node has already stored for each crawl, so that a long list of URLs stores each host once.</summary>
     private readonly ConcurrentDictionary<(ulong Crawl, string Host), bool> _listed = new();
 
-    /// <summary>The plan of the last batch of start URLs, so that a long list compiles its patterns once.</summary>
+    /// <summary>
+    /// The plan of the crawl that got the latest batch of start URLs. It is cached so that a long list compiles the crawl's patterns only
+    /// once.
+    /// </summary>
     private CrawlPlan? _last;
 
     /// <summary>Creates a crawl. If that fails, whatever was stored for it is removed.</summary>
@@ -92,7 +95,7 @@ internal sealed class CrawlStarter(CrawlBook book)
                 )
             )
             .ToArray();
-        // A sitemap or a checked link on another host does not bring that host into the scope.
+        // A sitemap or a checked link on another host does not add that host to those that the crawl may fetch from.
         var pages = Array.FindAll(tasks, task => task.Referrer.Length == 0 || !(task.IsSitemap || plan.Request.CheckLinks));
         var sources = plan
             .Request.Fetch.SitemapSources(pages.Select(static task => task.Url.Text))

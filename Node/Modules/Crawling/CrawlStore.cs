@@ -101,7 +101,7 @@ internal sealed class CrawlStore(IGroupRouter queues, Outboxes outboxes) : ICraw
     public async Task<KeyValue?> GetAsync(string key, bool isLinear) =>
         (await AskAsync(QueueQuery.Get(Encoding.UTF8.GetBytes(key)), isLinear).ConfigureAwait(false)).Keys is [var found] ? found : null;
 
-    /// <summary>The keys with a prefix, in their order.</summary>
+    /// <summary>Lists the keys that start with the prefix, sorted by key.</summary>
     public async IAsyncEnumerable<KeyValue> ListAsync(string prefix, bool isLinear)
     {
         var start = Encoding.UTF8.GetBytes(prefix);
@@ -133,7 +133,7 @@ internal sealed class CrawlStore(IGroupRouter queues, Outboxes outboxes) : ICraw
         }
     }
 
-    /// <summary>Deletes the queues with a name in all partitions, and the outboxes for them.</summary>
+    /// <summary>Deletes the queue with the given name in each partition, and the outboxes that carry messages to those queues.</summary>
     public async Task DeleteQueueAsync(string name, uint partitions, CancellationToken cancellationToken)
     {
         foreach (var queue in await FindAllAsync(name, partitions, isLinear: true).ConfigureAwait(false))

@@ -24,8 +24,8 @@ internal sealed class CrawlWork(ulong id, CrawlBook book, RomLoader roms, Networ
     private CrawlStatus? _last;
 
     /// <summary>
-    /// Workers await this task, which is incomplete during a pause. During a pause, the workers keep their requests and their record of
-    /// similar pages.
+    /// Workers await this task, which is incomplete during a pause. A pause does not stop the workers, so they keep their HTTP requests in
+    /// progress and their record of similar pages.
     /// </summary>
     private volatile TaskCompletionSource _running = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

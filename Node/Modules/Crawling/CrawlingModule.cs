@@ -8,7 +8,7 @@ namespace Wetware.Host.Modules;
 
 /// <summary>
 /// Takes part in the crawls of the cluster, and sends the HTTP requests of programs: the services <c>crawls</c> and <c>http</c>. List a
-/// <see cref="ProgramsModule"/> before it, because any crawl can name a program for its pages.
+/// <see cref="ProgramsModule"/> before it, because any crawl can bring a WebAssembly program that processes its pages.
 /// </summary>
 public sealed class CrawlingModule : IWetwareModule
 {

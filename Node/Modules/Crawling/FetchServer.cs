@@ -10,7 +10,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>The HTTP requests of one session. Grants name hosts, such as <c>http=*.example.org</c>.</summary>
+/// <summary>
+/// Sends HTTP requests for one session. The session's grants name the web hosts that it may reach, such as <c>http=*.example.org</c>.
+/// </summary>
 internal sealed class FetchServer(Lazy<PoliteFetcher> fetcher, bool ownsFetcher, CrawlBook book, SharedQuota requests, SessionRights rights)
     : HttpService.IServer,
         IDisposable
@@ -35,7 +37,7 @@ internal sealed class FetchServer(Lazy<PoliteFetcher> fetcher, bool ownsFetcher,
                 );
             }
 
-            // Take the permit for a large body even for a small page, because its extracted links can take as much memory.
+            // Reserve the memory for a large body even if the page is small, because its extracted links can take as much as a large body.
             await memory.HoldAsync(isLarge: true).ConfigureAwait(false);
             Write(call.Results.InitResponse(), visit);
         }

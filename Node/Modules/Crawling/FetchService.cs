@@ -8,7 +8,9 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>HTTP requests of programs. They share the memory and the sockets of this node's crawls.</summary>
+/// <summary>
+/// Sends the HTTP requests of WebAssembly programs. These requests share the memory and the sockets of this node's crawls.
+/// </summary>
 internal sealed class FetchService(CrawlBook book, Network network) : IDisposable
 {
     private readonly SharedQuota _requests = new(ExceededLimit.Of(Limits.HttpRequestsMax), "HTTP requests in progress");

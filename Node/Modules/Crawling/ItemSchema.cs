@@ -9,8 +9,8 @@ using Wetware.Core.Text;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// Checks items against a JSON Schema. The schema comes from a client and the text from the web, so neither may overflow a node's stack or
-/// take unbounded time. Safe for concurrent use.
+/// Checks items (the JSON that a crawl's program extracts from a page) against a JSON Schema. The schema comes from a client and the items
+/// from the web, so neither may overflow a node's stack or take unbounded time. Safe for concurrent use.
 /// </summary>
 internal sealed class ItemSchema
 {
@@ -73,7 +73,9 @@ internal sealed class ItemSchema
     private static bool IsPlain(string reference) =>
         reference is ['#', .. var path] && path.All(static one => char.IsAsciiLetterOrDigit(one) || one is '/' or '$' or '_' or '-' or '.');
 
-    /// <summary>Walks the schema with its references replaced, and collects its patterns.</summary>
+    /// <summary>
+    /// Walks the schema and follows each $ref, to enforce the limits on depth and size. Collects the schema's regular expressions.
+    /// </summary>
     private void Expand(JsonNode? node, int depth)
     {
         if (depth > DepthMax || ++_parts > PartsMax)
@@ -107,7 +109,8 @@ internal sealed class ItemSchema
     }
 
     /// <summary>
-    /// Runs each pattern of the schema on every name and string of an item, with a time limit. The validator's own matching has none.
+    /// Runs each pattern of the schema on every property name and string of an item, with a time limit. The validator matches without a
+    /// time limit, so this trial run rejects a slow item first.
     /// </summary>
     private void Rehearse(JsonNode? node, long started, string name = "")
     {

@@ -11,13 +11,14 @@ internal static class Limits
     public const int SeedsShownMax = 4;
 
     /// <summary>
-    /// The most hosts whose counts are kept after a crawl ends, so that they fit into one key's value. Smaller hosts count only in the
+    /// The most hosts whose counts are kept after a crawl ends, so that they fit into one key's value. Further hosts count only in the
     /// totals.
     /// </summary>
     public const int HostsKeptMax = 100;
 
     /// <summary>
-    /// Milliseconds that a loading crawl waits for more start URLs. Then its client is presumed dead, and the crawl fails.
+    /// Milliseconds that a crawl waits for the next batch of start URLs while its client is still uploading them. Then its client is
+    /// presumed dead, and the crawl fails.
     /// </summary>
     public const ulong LoadingMillisecondsMax = 600_000;
 
@@ -31,7 +32,8 @@ internal static class Limits
     public const int CrawlRomsMax = 8;
 
     /// <summary>
-    /// The maximum size in bytes of the programs of a crawl. Every node keeps them in the replicated state. Larger programs are refused.
+    /// The maximum total size in bytes of the programs of a crawl. Every node keeps them in the replicated state. Larger programs are
+    /// refused.
     /// </summary>
     public const int CrawlRomBytesMax = 8 << 20;
 

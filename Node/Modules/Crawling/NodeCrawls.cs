@@ -6,7 +6,9 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>This node's part in crawls, and the HTTP requests of its programs. The crawler is not loaded until one of them needs it.</summary>
+/// <summary>
+/// This node's part in crawls, and the HTTP requests of its programs. The crawler is not loaded until a crawl or such a request needs it.
+/// </summary>
 internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, ModuleContext node) : ModuleInstance
 {
     private readonly Lazy<Parts> _parts = new(() => Assemble(module, programs, node));

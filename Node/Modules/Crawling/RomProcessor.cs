@@ -14,8 +14,8 @@ namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
 /// Runs the programs of a crawl once for each page. The first program reads the page, and each later one reads the item that its
-/// predecessor wrote. They have no capabilities, and limits on time, memory and output. A failure affects only its page. Safe for
-/// concurrent use.
+/// predecessor wrote. The programs get no capabilities, and their time, memory and output are limited. A failure affects only its page.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Module)> stages, ItemSchema? schema, ProgramLimits limits)
     : IItemProcessor
@@ -28,7 +28,7 @@ internal sealed class RomProcessor(ProcessTable table, List<(Cid Cid, IModule Mo
     private readonly RateLimiter _permits = Permits.Of(Math.Clamp(limits.CountMax ?? int.MaxValue, 1, 2 * Environment.ProcessorCount));
     private readonly ProcessGroup _group = new(ProcessTable.Root, new SessionBudget { Limits = limits with { CountMax = null } });
 
-    /// <summary>Whether the body of a text is converted to UTF-8 for the first program.</summary>
+    /// <summary>Whether the body of a text response is converted to UTF-8 for the first program.</summary>
     public bool WantsUtf8 { get; init; }
 
     public async ValueTask<ItemExtract> ProcessAsync(UrlTask task, Visit visit, CancellationToken cancellationToken)

@@ -12,7 +12,10 @@ using Wetware.Protocol.Changes;
 
 namespace Wetware.Host.Services;
 
-/// <summary>The programs of a node, and their names. No engine is loaded until the first call.</summary>
+/// <summary>
+/// The programs module on one node: it runs WebAssembly programs, and keeps the names of their processes. No WebAssembly engine is loaded
+/// until it is needed.
+/// </summary>
 internal sealed class NodePrograms : ModuleInstance, IDependents
 {
     private static readonly Instrument s_running = Gauges.OfModule<NodePrograms>(

@@ -4,7 +4,10 @@ using Wetware.Host.Services.Processes;
 
 namespace Wetware.Host.Modules;
 
-/// <summary>Runs WebAssembly programs, and keeps their global names: the services <c>processes</c> and <c>names</c>.</summary>
+/// <summary>
+/// Runs WebAssembly programs, keeps their cluster-wide names, and keeps detached programs running: the services <c>processes</c>,
+/// <c>names</c> and <c>detach</c>.
+/// </summary>
 public sealed class ProgramsModule : IWetwareModule
 {
     /// <summary>The engines, and the limits for programs.</summary>

@@ -47,8 +47,8 @@ internal static class ApiEndpoints
                 routes.MapMethods(path.Key, MethodsOf(operation), context => server.ServeAsync(context, operation)).WithMetadata(operation);
             }
 
-            // This catch-all only gets other methods, because the router prefers endpoints that name a method. It exists because the
-            // router's own 405 response has no body.
+            // This catch-all only gets the HTTP methods that the path does not support, because the router prefers endpoints that name a
+            // method. It exists because the router's own 405 response has no body.
             var allowed = string.Join(", ", path.SelectMany(MethodsOf));
             routes.Map(path.Key, context =>
                 RefuseAsync(

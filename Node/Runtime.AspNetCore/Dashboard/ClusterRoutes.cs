@@ -14,8 +14,8 @@ using Wetware.Protocol.Routing;
 namespace Wetware.AspNetCore.Dashboard;
 
 /// <summary>
-/// The dashboard's routes for nodes, Raft groups and state machines. Nodes and groups can be read without a quorum, when an operator needs
-/// them most.
+/// The dashboard's routes for nodes, Raft groups and state machines. Nodes and groups can be read even without a quorum, because that is
+/// when an operator needs them most.
 /// </summary>
 internal static class ClusterRoutes
 {

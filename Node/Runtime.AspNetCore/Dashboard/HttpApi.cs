@@ -24,7 +24,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
     private readonly SharedQuota _requests = new(ExceededLimit.Of(HttpLimits.RequestsMax), "HTTP requests in progress");
     private readonly SharedQuota _streams = new(ExceededLimit.Of(HttpLimits.StreamsMax), "live pages");
 
-    /// <summary>Adds a route that chooses its response.</summary>
+    /// <summary>Adds a route whose handler returns any kind of result.</summary>
     public IEndpointConventionBuilder Map(string method, string pattern, Func<HttpCall, CancellationToken, Task<IResult>> answer) =>
         Add(method, pattern, async (call, stop) =>
         {
@@ -32,7 +32,10 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
             await result.ExecuteAsync(call.Context);
         });
 
-    /// <summary>Adds an operator's action, which returns what it has done. The log records that with the account.</summary>
+    /// <summary>
+    /// Adds a POST route for an operator's action. The handler returns a sentence that says what it has done, which is logged with the
+    /// caller's account.
+    /// </summary>
     public void Action(string pattern, Func<HttpCall, CancellationToken, Task<string>> act) =>
         Map(HttpMethods.Post, pattern, async (call, stop) =>
         {
@@ -42,7 +45,9 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
             return Results.Json(new { done }, JsonSerializerOptions.Web);
         });
 
-    /// <summary>Adds a JSON document. A client that accepts server-sent events receives it every second.</summary>
+    /// <summary>
+    /// Adds a GET route for a JSON document. A client that accepts server-sent events receives a fresh copy every second.
+    /// </summary>
     public IEndpointConventionBuilder View(string pattern, Func<HttpCall, CancellationToken, Task<object>> read) =>
         Add(HttpMethods.Get, pattern, async (call, stop) =>
         {

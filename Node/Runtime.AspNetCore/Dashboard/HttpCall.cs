@@ -12,9 +12,11 @@ namespace Wetware.AspNetCore.Dashboard;
 /// <summary>A request that <c>HttpGate</c> has authenticated and accepted.</summary>
 /// <param name="context">The request and its response.</param>
 /// <param name="node">The node.</param>
-/// <param name="held">The session of the request's account, which this object owns; null for the node's own.</param>
-/// <param name="rights">The rights of that account.</param>
-/// <param name="valid">How much longer its token is valid.</param>
+/// <param name="held">
+/// The session of the request's account, which this object owns; null for a request without a token, which uses the node's own session.
+/// </param>
+/// <param name="rights">The rights of that account; null for a request without a token, which has all rights.</param>
+/// <param name="valid">How much longer the request's token is valid.</param>
 internal sealed class HttpCall(HttpContext context, WetwareRuntime node, HeldSession? held, SessionRights? rights, TimeSpan valid)
     : IDisposable
 {

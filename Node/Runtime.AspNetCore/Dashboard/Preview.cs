@@ -7,7 +7,7 @@ namespace Wetware.AspNetCore.Dashboard;
 /// <summary>The start of a message or a value, in readable form.</summary>
 /// <param name="Text">UTF-8 as text; other data in hexadecimal.</param>
 /// <param name="Binary">Whether the text is hexadecimal.</param>
-/// <param name="Bytes">The length of the whole message or value.</param>
+/// <param name="Bytes">The length of the whole message or value in bytes.</param>
 internal sealed record Preview(string Text, bool Binary, int Bytes)
 {
     public static Preview Of(ReadOnlyMemory<byte> data)

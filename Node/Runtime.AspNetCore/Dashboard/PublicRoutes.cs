@@ -39,7 +39,8 @@ internal static class PublicRoutes
     }
 
     /// <summary>
-    /// Answers a health probe. A node that only refuses writes passes, because the requests that free space come through this port.
+    /// Answers a health probe. A node whose only fault is that it refuses writes, as with a full disk, passes. Otherwise, it would get no
+    /// more traffic, including the requests that free space.
     /// </summary>
     private static IResult Probe(HttpRequest request, ServedNode? served, Func<HealthReport, IEnumerable<HealthCondition>> findFaults)
     {

@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>Queues and keys. Their names may contain slashes, so they are passed in the query string.</summary>
+/// <summary>The dashboard's routes for queues and keys. Their names may contain slashes, so they are passed in the query string.</summary>
 internal static class QueueRoutes
 {
     /// <summary>

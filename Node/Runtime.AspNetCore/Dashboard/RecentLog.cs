@@ -5,7 +5,7 @@ using Wetware.AspNetCore.Requests;
 namespace Wetware.AspNetCore.Dashboard;
 
 /// <summary>Keeps the log lines of the last hour. Safe for concurrent use.</summary>
-/// <param name="clock">The time of a line.</param>
+/// <param name="clock">Provides the timestamps of the lines.</param>
 /// <param name="categories">
 /// The prefix of the logger categories that are kept, so that an embedding application's own log is left out.
 /// </param>

@@ -4,7 +4,9 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.AspNetCore.Dashboard;
 
-/// <summary>Recurring publishes. Their names may contain slashes, so they are passed in the query string.</summary>
+/// <summary>
+/// The dashboard's routes for recurring publishes. Their names may contain slashes, so they are passed in the query string.
+/// </summary>
 internal static class RecurringRoutes
 {
     public static void Map(HttpApi api)

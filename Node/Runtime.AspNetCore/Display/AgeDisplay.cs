@@ -13,7 +13,7 @@ internal static class AgeDisplay
         return stats.Oldest == 0 ? "-" : $"{Time(now > stats.Oldest ? now - stats.Oldest : 0)}";
     }
 
-    /// <summary>A time with its largest unit, such as "3 h".</summary>
+    /// <summary>A duration in the largest unit of which it has at least two, such as "90 min" or "3 h".</summary>
     public static string Time(ulong milliseconds)
     {
         var time = TimeSpan.FromMilliseconds(milliseconds);

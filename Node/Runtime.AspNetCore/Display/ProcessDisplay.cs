@@ -7,7 +7,9 @@ namespace Wetware.AspNetCore.Display;
 /// <summary>Named processes, as the dashboard and <c>ww</c> show them.</summary>
 internal static class ProcessDisplay
 {
-    /// <summary>An entry as JSON. The node is also there as text, because JavaScript rounds large numbers.</summary>
+    /// <summary>
+    /// A named process as an object for JSON. The node's id is also included as text, because JavaScript rounds large numbers.
+    /// </summary>
     public static object Describe(string name, ProcessAddress process) =>
         new
         {

@@ -45,7 +45,8 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
     }
 
     /// <summary>
-    /// Tells the web server that a request is authorized, and the maximum size of its body; null if the caller checks the size.
+    /// Tells the web server that a request is authorized, and sets the maximum size of its body. <c>bodyBytesMax</c> is null if the calling
+    /// code checks the size itself.
     /// </summary>
     public static void Begin(HttpContext context, long? bodyBytesMax)
     {
@@ -56,8 +57,8 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
         }
     }
 
-    /// <summary>Returns the node for a request, and its token; null for an anonymous request.</summary>
-    /// <exception cref="BadHttpRequestException">It is refused.</exception>
+    /// <summary>Authenticates a request. Returns the node that serves it, and its token, which is null for an anonymous request.</summary>
+    /// <exception cref="BadHttpRequestException">The request is refused.</exception>
     /// <exception cref="WetwareException">The node does not run.</exception>
     public (ServedNode Served, NodeRun Run, LoginToken? Token) Admit(HttpContext context, RouteKind kind)
     {

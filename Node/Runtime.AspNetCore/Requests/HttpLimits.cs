@@ -16,7 +16,7 @@ internal static class HttpLimits
     /// </summary>
     public const int StreamsMax = 32;
 
-    /// <summary>The maximum size in bytes of a dashboard request's body, which contains only names and numbers.</summary>
+    /// <summary>The maximum size in bytes of a dashboard request's body, such as a policy for a dry run.</summary>
     public const int RequestBytesMax = 64 * 1024;
 
     /// <summary>The maximum number of rows in a list of the dashboard. The <c>ww</c> commands print complete lists.</summary>
@@ -70,17 +70,24 @@ internal static class HttpLimits
     /// </summary>
     public const int HandlesMax = 1_024;
 
-    /// <summary>The time for a body to arrive, or for a part of a response to leave. A slower client is disconnected.</summary>
+    /// <summary>
+    /// The time for the whole body of an API request to arrive, and separately for its whole response to be sent. A slower client is
+    /// disconnected.
+    /// </summary>
     public static readonly TimeSpan TransferTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>The longest wait for a message or a lock. Proxies tend to end longer requests.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
 
-    /// <summary>The timeout of a read. It is longer than a leader election. When it expires, the dashboard shows what is wrong.</summary>
+    /// <summary>
+    /// The timeout of a read by the dashboard, and of the quorum check of an API stream. It is longer than a leader election. When it
+    /// expires, the error says what is wrong.
+    /// </summary>
     public static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The timeout of a request other than a read, as for commands. After a timeout, the request may or may not have taken effect.
+    /// The timeout of the dashboard's actions, and of all API requests except streams. A request's <c>wait</c> is added to it. After a
+    /// timeout, a write may or may not have taken effect.
     /// </summary>
     public static readonly TimeSpan ActionTimeout = TimeSpan.FromSeconds(15);
 

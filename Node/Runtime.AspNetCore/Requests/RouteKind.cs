@@ -6,7 +6,10 @@ namespace Wetware.AspNetCore.Requests;
 /// </summary>
 internal enum RouteKind
 {
-    /// <summary>A route of the dashboard that shows users' data, or changes anything. It needs a token, unless an option opens it.</summary>
+    /// <summary>
+    /// A route of the dashboard that shows users' data, or changes anything. It needs a token, unless <c>AllowAnonymousDashboard</c> is
+    /// set.
+    /// </summary>
     Data,
 
     /// <summary>
@@ -18,6 +21,6 @@ internal enum RouteKind
     /// <summary>The metrics. A token is ignored.</summary>
     Metrics,
 
-    /// <summary>A route under <c>/v1</c>. It always needs a token.</summary>
+    /// <summary>A route under <c>/v1</c>. In a closed cluster, it always needs a token.</summary>
     Api,
 }

@@ -14,7 +14,7 @@ internal sealed class AnchorNode(string name, AnchorNode? parent, PeerId account
 
     public int Depth { get; } = parent is null ? 0 : parent.Depth + 1;
 
-    /// <summary>The names from the root, without a slash at the start.</summary>
+    /// <summary>The names from the root down to this register, joined by slashes, without a slash at the start.</summary>
     public string Path { get; } = parent is null or { Depth: 0 } ? name : $"{parent.Path}/{name}";
 
     /// <summary>The account that created the register, and is charged for it.</summary>

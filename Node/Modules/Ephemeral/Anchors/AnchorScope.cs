@@ -9,9 +9,10 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Anchors;
 
 /// <summary>
-/// What one session can reach through anchors: the registers (named slots for data or a capability) of all nodes, and sessions with those
-/// nodes. Those sessions are restricted to the services of this session. There is one session per node, so that all programs started there
-/// share one budget. These sessions end with the programs of this session. Reference-counted. Safe for concurrent use.
+/// What one session, the owner, can reach through anchors: the registers (named slots for data or a capability) of all nodes, and further
+/// sessions with those nodes. The further sessions are restricted to the owner's services. There is one per node, so that all programs
+/// started on that node share one budget. They end once the owner has ended, and so have the programs that it started on this node.
+/// Reference-counted. Safe for concurrent use.
 /// </summary>
 internal sealed class AnchorScope : IDisposable
 {
@@ -36,7 +37,7 @@ internal sealed class AnchorScope : IDisposable
     /// <summary>The registers of this node.</summary>
     public AnchorTree Tree => _tree.Value;
 
-    /// <summary>The rights of the session.</summary>
+    /// <summary>The rights of the owning session.</summary>
     public SessionRights Rights { get; }
 
     /// <summary>Creates the root anchor for a new session. The caller must dispose it.</summary>
@@ -77,7 +78,9 @@ internal sealed class AnchorScope : IDisposable
         }
     }
 
-    /// <summary>Writes the session with a node to a message.</summary>
+    /// <summary>
+    /// Writes the capabilities of the session with <c>peer</c> to an RPC message. For this node, that is the owning session.
+    /// </summary>
     /// <exception cref="RpcException">The node cannot be reached.</exception>
     public async Task WriteSessionAsync(PeerId peer, Func<Session.Builder> wire, CancellationToken cancellationToken)
     {
@@ -103,7 +106,7 @@ internal sealed class AnchorScope : IDisposable
         return root.Capability.IsNull ? throw new WetwareException(FailureReason.Denied, $"node {peer} does not grant anchors") : root;
     }
 
-    /// <summary>Uses the session with another node, which is opened at the first use.</summary>
+    /// <summary>Passes the session with another node to <c>use</c>. Opens that session first if the current connection has none.</summary>
     private async Task UseSessionAsync(PeerId peer, Action<RemoteSession> use, CancellationToken cancellationToken)
     {
         var remote = await ConnectAsync(peer).ConfigureAwait(false);

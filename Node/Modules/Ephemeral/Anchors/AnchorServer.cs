@@ -63,7 +63,7 @@ internal sealed class AnchorServer(AnchorTree tree, AnchorNode node, SessionRigh
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Creates the capability for a register. Takes ownership of the reference to it.</summary>
+    /// <summary>Creates the capability for a register. Takes over the caller's reference to the register.</summary>
     public static Anchor.Client Serve(AnchorTree tree, AnchorNode node, SessionRights rights) =>
         rights.Serve<Anchor.Client>(new AnchorServer(tree, node, rights));
 

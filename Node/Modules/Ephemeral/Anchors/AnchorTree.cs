@@ -25,7 +25,10 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
     /// <summary>The number of registers without the root.</summary>
     public int Count => (int)_count.Total;
 
-    /// <summary>Returns the register at a path, and creates the missing ones for an account. The caller owns a reference to it.</summary>
+    /// <summary>
+    /// Returns the register at a path, creating any missing registers on the way and charging them to the account. The caller owns a
+    /// reference to the result.
+    /// </summary>
     /// <exception cref="RpcException">The tree would become too large or too deep.</exception>
     public AnchorNode Walk(AnchorNode? from, in AnchorPath path, PeerId account = default)
     {
@@ -106,7 +109,7 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
         }
     }
 
-    /// <summary>Stores a value, and takes ownership if it succeeds.</summary>
+    /// <summary>Stores a value if the register is empty or <c>overwrite</c> is set. Takes ownership of the value if it succeeds.</summary>
     public bool TryStore(AnchorNode node, in Register value, bool overwrite) =>
         TryReplace(node, value, overwrite, static (node, overwrite) => overwrite || node.Value.IsNull);
 
@@ -119,7 +122,7 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
         }
     }
 
-    /// <summary>Replaces the value if it equals another one. Takes ownership of the new value if it succeeds.</summary>
+    /// <summary>Replaces the value if it equals <c>expected</c>. Takes ownership of the new value if it succeeds.</summary>
     public bool TryExchange(AnchorNode node, in Register expected, in Register value) =>
         TryReplace(node, value, expected, static (node, expected) => node.Value.IsSame(expected));
 
@@ -195,7 +198,10 @@ internal sealed class AnchorTree(long bytesMax = long.MaxValue)
         return old;
     }
 
-    /// <summary>Empties a register when its process has ended or is lost. Owns both references.</summary>
+    /// <summary>
+    /// Empties a register when the process stored in it has ended or cannot be reached. Owns the references to the register and the
+    /// process.
+    /// </summary>
     private async Task ClearAtEndAsync(AnchorNode node, ulong version, Protocol.Wire.Process.Client process, CancellationToken replaced)
     {
         // Yield first, because the caller holds the lock.

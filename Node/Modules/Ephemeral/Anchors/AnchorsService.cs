@@ -7,7 +7,7 @@ namespace Wetware.Host.Services.Anchors;
 
 /// <summary>The service for anchors: the named slots in the memory of all nodes, and sessions with those nodes.</summary>
 /// <param name="hosts">The nodes of the cluster.</param>
-/// <param name="budget">The memory of the node.</param>
+/// <param name="budget">The node's memory budget, of which anchors get a part.</param>
 internal sealed class AnchorsService(IHosts hosts, MemoryBudget budget) : ISessionService
 {
     private readonly Lazy<AnchorTree> _tree = new(() => new(budget.Anchors));

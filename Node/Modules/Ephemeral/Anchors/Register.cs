@@ -20,7 +20,7 @@ internal readonly struct Register : IDisposable
         _isProcess = isProcess;
     }
 
-    /// <summary>The process, borrowed; null for another kind of value.</summary>
+    /// <summary>The capability of the stored process, which the caller must not dispose; null for another kind of value.</summary>
     public Process.Client? AsProcess => _isProcess ? new Process.Client(_capability!) : null;
 
     public bool IsNull => _data is null && _capability is null;
@@ -28,10 +28,10 @@ internal readonly struct Register : IDisposable
     /// <summary>The account that is charged for the bytes.</summary>
     public PeerId Account { get; private init; }
 
-    /// <summary>The number of bytes.</summary>
+    /// <summary>The size of the data in bytes; 0 for a capability or no value.</summary>
     public int Length => _data?.Length ?? 0;
 
-    /// <summary>Copies a value from a message. A null reference means no value.</summary>
+    /// <summary>Copies a value from a message. A null capability counts as no value.</summary>
     /// <exception cref="RpcException">Such a value cannot be stored.</exception>
     public static Register From(Anchor.Value.Reader wire, PeerId account)
     {

@@ -16,7 +16,7 @@ internal sealed class RemoteSession : IDisposable
     private readonly RevocableCapability? _executor;
 
     /// <param name="remote">The connection of the session.</param>
-    /// <param name="session">Owned from here on.</param>
+    /// <param name="session">The session with the other node. This object takes ownership of it.</param>
     public RemoteSession(RemoteNode remote, HeldSession session)
     {
         Remote = remote;
@@ -30,7 +30,9 @@ internal sealed class RemoteSession : IDisposable
     /// <summary>The root of the other node's tree of anchors (named slots in memory). Borrowed.</summary>
     public Anchor.Client Anchor => _session.Wire.Anchor;
 
-    /// <summary>Writes the granted part of the session to a message.</summary>
+    /// <summary>
+    /// Writes the session's capabilities to an RPC message, leaving out the services that <c>rights</c> does not include.
+    /// </summary>
     public void Write(Session.Builder wire, SessionRights rights, Anchor.Client anchor)
     {
         _session.WriteTo(wire);

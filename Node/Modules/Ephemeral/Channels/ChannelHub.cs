@@ -42,11 +42,11 @@ internal sealed class ChannelHub(long bytesMax = long.MaxValue)
         return new LiveChannel(this, account, (int)items, bytes == 0 ? Limits.ChannelBytesMax : (long)bytes);
     }
 
-    /// <summary>Adds the size of a value.</summary>
+    /// <summary>Charges the size of a value to an account.</summary>
     /// <exception cref="RpcException">The channels would exceed their limit on bytes.</exception>
     internal void Add(in PeerId account, long bytes) => _bytes.Take(account, bytes);
 
-    /// <summary>Subtracts the size of a value.</summary>
+    /// <summary>Refunds the size of a value to an account.</summary>
     internal void Remove(in PeerId account, long bytes) => _bytes.Return(account, bytes);
 
     /// <summary>Subtracts a channel that no longer exists.</summary>

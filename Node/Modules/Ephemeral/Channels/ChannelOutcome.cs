@@ -12,7 +12,7 @@ internal enum ChannelOutcome
     /// <summary>The value was sent or received.</summary>
     Done,
 
-    /// <summary>It was cancelled in time: nothing was sent or received.</summary>
+    /// <summary>The send or receive was cancelled before it took effect: nothing was sent or received.</summary>
     Withdrawn,
 
     /// <summary>The channel is closed.</summary>

@@ -2,7 +2,7 @@ namespace Wetware.Host.Services.Channels;
 
 /// <summary>A value on its way through a <see cref="ChannelState{T}"/>. Only the channel changes it.</summary>
 /// <param name="value">The value.</param>
-/// <param name="bytes">The size for the limits.</param>
+/// <param name="bytes">The size in bytes that the value counts against the channel's limits.</param>
 internal class ChannelSend<T>(T value, long bytes)
 {
     public T Value { get; } = value;
@@ -12,7 +12,10 @@ internal class ChannelSend<T>(T value, long bytes)
     /// <summary>The state of the send. It is done as soon as the value is in the buffer.</summary>
     public ChannelOutcome Outcome { get; internal set; }
 
-    /// <summary>Whether the channel owns the value: it is in the buffer, or a receiver has been given it.</summary>
+    /// <summary>
+    /// Whether the value has entered the buffer, which completes the send. It stays true after a receiver has been given the value. A value
+    /// that passes directly from a waiting sender to a receiver is never accepted.
+    /// </summary>
     public bool IsAccepted { get; internal set; }
 
     /// <summary>The sequence number of the value among all values sent to the channel.</summary>

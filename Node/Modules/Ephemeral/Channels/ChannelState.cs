@@ -26,7 +26,9 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
 
     public bool IsClosed { get; private set; }
 
-    /// <summary>The number of accepted values that have not been taken. Invariant: at most the capacity of the buffer.</summary>
+    /// <summary>
+    /// The number of values that were accepted into the buffer and have not been taken. Invariant: at most the capacity of the buffer.
+    /// </summary>
     public int Count { get; private set; }
 
     /// <summary>The size in bytes of the accepted values that have not been taken. Invariant: at most the capacity of the buffer.</summary>
@@ -106,7 +108,10 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
         return isKept;
     }
 
-    /// <summary>Cancels a send, unless it is too late.</summary>
+    /// <summary>
+    /// Cancels a send that is still pending. If a receiver has been given the value, the cancellation takes effect only if that receiver
+    /// returns it.
+    /// </summary>
     public void CallOff(ChannelSend<T> send)
     {
         if (send.Outcome != ChannelOutcome.Pending)

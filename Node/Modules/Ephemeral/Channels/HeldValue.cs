@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Channels;
 
 /// <summary>
-/// A copy of a pointer's content in a message, including its capabilities, which outlives the message. Owns the capabilities.
+/// A deep copy of a value in a Cap'n Proto message, including its capabilities. The copy outlives the message, and owns the capabilities.
 /// </summary>
 internal sealed class HeldValue : IDisposable
 {
@@ -39,8 +39,8 @@ internal sealed class HeldValue : IDisposable
 
     private static HeldValue From(Action<MessageBuilder> copy, ExceededLimit limit, string what)
     {
-        // The first segment contains only the root pointer, so that the budget counts the whole content and short values take little
-        // memory.
+        // The first segment contains only the root pointer, so that all content goes into new segments, which the budget below counts. It
+        // also keeps short values small.
         var message = new MessageBuilder(firstSegmentWords: 1);
         try
         {

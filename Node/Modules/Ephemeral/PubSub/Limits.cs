@@ -3,7 +3,9 @@ namespace Wetware.Host.Services.PubSub;
 /// <summary>The limits of pub-sub topics, each with its unit and its reason.</summary>
 internal static class Limits
 {
-    /// <summary>Bytes that a subscription takes besides its call: its queue, its stream, and the message that it is sending.</summary>
+    /// <summary>
+    /// Bytes that a subscription takes besides its open RPC call: its queue, its stream, and the message that it is sending.
+    /// </summary>
     public const int SubscriptionBytes = 8 << 10;
 
     /// <summary>
@@ -22,8 +24,8 @@ internal static class Limits
     public const int MessageOverheadBytes = 32;
 
     /// <summary>
-    /// The maximum number of publications of one node that can wait for the gossip loop at the same time. They delay the frames of other
-    /// nodes, because signing one takes about a tenth of a millisecond.
+    /// The maximum number of publications of one node that can wait for the gossip loop at the same time. Further ones wait outside the
+    /// loop. The loop takes about 0.1 ms to sign each publication, and messages from other nodes wait meanwhile.
     /// </summary>
     public const int PublicationsPendingMax = 16;
 }

@@ -31,7 +31,7 @@ internal sealed class TopicQueue : IDisposable
 
     public void Lose() => Interlocked.Increment(ref _lost);
 
-    /// <summary>Waits for the next message. Also returns how many messages were dropped before it.</summary>
+    /// <summary>Waits for the next message. Also returns how many messages were dropped since the previous call returned.</summary>
     public async ValueTask<(ReadOnlyMemory<byte> Message, ulong Lost)> TakeAsync(CancellationToken cancellationToken)
     {
         // A ReadAsync that is cancelled during a write can lose the item in .NET 10 (dotnet/runtime#132094). WaitToReadAsync takes no item,

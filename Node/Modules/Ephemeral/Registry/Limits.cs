@@ -15,7 +15,8 @@ internal static class Limits
     public const int ProvidersMax = 16_384;
 
     /// <summary>
-    /// The maximum size in bytes of all locations that one node lists. They must fit in one answer if they all belong to one service.
+    /// The maximum size in bytes of all locations that one node lists. They all fit in one RPC answer, which is needed if they all belong
+    /// to one service.
     /// </summary>
     public const long ProvidersBytesMax = 8L << 20;
 

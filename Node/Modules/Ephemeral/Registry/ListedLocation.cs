@@ -34,7 +34,7 @@ internal sealed class ListedLocation(HeldValue value, PeerId account)
         }
     }
 
-    /// <summary>Copies it to a message.</summary>
+    /// <summary>Writes the location, the provider's account and the given node to an RPC message.</summary>
     public void Write(Provider.Builder wire, PeerId node)
     {
         wire.SetLocation(value.Content.Get<Location.Reader>());

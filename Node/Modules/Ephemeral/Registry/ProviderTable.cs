@@ -71,7 +71,7 @@ internal sealed class ProviderTable<T>(int entriesMax)
     }
 
     /// <summary>Removes an entry.</summary>
-    /// <returns>False if the entry has already expired.</returns>
+    /// <returns>False if the entry is no longer in the table, as after its expiry was noticed.</returns>
     public bool TryRemove(ulong id, [MaybeNullWhen(false)] out T value)
     {
         if (!_names.Remove(id, out var service))

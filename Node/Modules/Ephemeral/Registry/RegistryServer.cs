@@ -9,15 +9,17 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Services.Registry;
 
-/// <summary>The services of the cluster and their providers, for one session.</summary>
+/// <summary>Serves the service registry to one session: it registers the locations of services, and finds their providers.</summary>
 /// <param name="hub">The providers that this node lists.</param>
-/// <param name="hosts">The other nodes.</param>
+/// <param name="hosts">The nodes of the cluster, including this one.</param>
 /// <param name="rights">The rights of the session.</param>
 /// <param name="time">The clock of the node.</param>
 internal sealed class RegistryServer(ProviderHub hub, IHosts hosts, SessionRights rights, TimeProvider time)
     : Protocol.Wire.Registry.IServer
 {
-    /// <summary>How long a node can take to return its list, which it reads from memory.</summary>
+    /// <summary>
+    /// How long a search waits for each node's list of providers. A node reads that list from memory, so it needs little time.
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
     private int _registrations;

@@ -8,13 +8,15 @@ namespace Wetware.Host.Services.Detached;
 /// A caller that passes rights on to a detached program (one that the cluster keeps running). The program runs with the account of its
 /// owner, so the policy limits it anyway. Any further restriction of the caller's session must be stored in the program's grants.
 /// </summary>
-/// <param name="Rights">The caller's session.</param>
-/// <param name="Services">The only services of a caller that is itself a program; null for a client.</param>
+/// <param name="Rights">The rights of the caller's session.</param>
+/// <param name="Services">If the caller is itself a program, the services that it was granted; null for a client.</param>
 internal sealed record Delegator(SessionRights Rights, IReadOnlyList<string>? Services = null)
 {
     private SessionGrant Part { get; } = Rights.PartTexts.Count > 0 ? SessionGrant.Parse(Rights.PartTexts) : SessionGrant.All;
 
-    /// <summary>Whether the account is an operator, even if this session cannot change members.</summary>
+    /// <summary>
+    /// Whether the caller's account is an operator (it may change the cluster's members), even if this session is restricted and may not.
+    /// </summary>
     public bool IsOperator { get; } =
         SessionGrant.Parse(Rights.Describe(ServiceNames.MemberAdmin)).Allows(ServiceNames.MemberAdmin, GrantText.Change, "");
 

@@ -8,8 +8,8 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Finds the private folders (on-disk storage) of detached programs by asking their nodes. The replicated states are not enough, because an
-/// instance that moves leaves its folder behind. Safe for concurrent use.
+/// Finds the private folders (on-disk storage) of detached programs by asking their nodes. The replicated state of an instance names only
+/// its latest node, but an instance that moves leaves its folder behind. Safe for concurrent use.
 /// </summary>
 internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
 {
@@ -39,7 +39,7 @@ internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
             await AskAsync(peer, stop).ConfigureAwait(false) ?? Guess([program], survey, peer);
     }
 
-    /// <summary>The private folders of some programs that a node probably has, for a node that does not answer.</summary>
+    /// <summary>Guesses which of the given programs have a private folder on a node that does not answer.</summary>
     public List<Found> Guess(List<StoredProgram> programs, ProgramSurvey survey, PeerId peer)
     {
         // The labels of a node that is down are unknown. So any program that runs on all nodes of a query may have a folder there.
@@ -86,6 +86,6 @@ internal sealed class FolderFinder(ModuleContext node, PrivateFolders folders)
     /// <summary>A private folder on a node.</summary>
     /// <param name="Program">The id of its program.</param>
     /// <param name="Node">Its node.</param>
-    /// <param name="HasFiles">Null if the node does not say.</param>
+    /// <param name="HasFiles">Whether the folder is not empty; null if its node did not answer, so that the folder is only a guess.</param>
     public sealed record Found(ulong Program, PeerId Node, bool? HasFiles);
 }

@@ -25,7 +25,7 @@ internal sealed class InstanceLauncher(
 {
     private const string FolderPath = "/data";
 
-    /// <summary>Fetches and compiles a module, unless it is cached.</summary>
+    /// <summary>Fetches and compiles a program's WebAssembly module, unless it is cached.</summary>
     public async Task<IModule> LoadAsync(StoredProgram program, CancellationToken stop)
     {
         var bytes = await bytecode.FindAsync(program.Spec.Module, readsBlobs: true, stop).ConfigureAwait(false);

@@ -10,7 +10,7 @@ namespace Wetware.Host.Services.Detached;
 
 /// <summary>
 /// Keeps one instance of a detached program (one that outlives its starter) running on this node, until its specification changes or its
-/// lock is lost.
+/// lock is lost. Only the instances of a program with a fixed count have a lock, which keeps each on one node at a time.
 /// </summary>
 internal sealed class InstanceRunner(
     Slot slot,
@@ -30,7 +30,10 @@ internal sealed class InstanceRunner(
 
     public Slot Slot => slot;
 
-    /// <summary>Runs until it is stopped, loses its lock, or leaves the instance to another node.</summary>
+    /// <summary>
+    /// Runs the instance until <c>stop</c> is cancelled or the lock is lost. If the instance has a lock, this also returns when the lock
+    /// cannot be taken, or after repeated failures to start.
+    /// </summary>
     public async Task RunAsync(ProgramSurvey survey, CancellationToken stop)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, _lock?.Lost ?? default);
@@ -171,7 +174,7 @@ internal sealed class InstanceRunner(
 
             _state = _state with { Failures = 0, HasFailed = false };
 
-            // The name is registered again, because it expires if the node is cut off for long.
+            // The process's name is registered again, because it expires if this node cannot reach the cluster for several seconds.
             naming = naming.IsCompleted ? TryAsync(launcher.NameAsync(slot, run, _lock)) : naming;
         }
     }
@@ -188,7 +191,8 @@ internal sealed class InstanceRunner(
 
     private void Enter(ProgramInstance state)
     {
-        // The time is rounded to milliseconds, like the stored one. Otherwise, the two states would never be equal.
+        // The time is rounded to milliseconds, like the stored one. Otherwise, Report would never find this state equal to the
+        // stored one.
         _state = state with { Since = DateTimeOffset.FromUnixTimeMilliseconds(node.Time.GetUtcNow().ToUnixTimeMilliseconds()) };
         changed();
     }

@@ -8,8 +8,8 @@ using Wetware.Membership.Routing;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Finds out which nodes are "lean", meaning that they run without the programs module. Gossip does not say, so each node is asked once
-/// after each of its starts. Safe for concurrent use.
+/// Finds out which nodes are "lean", meaning that they run without the programs module. Gossip does not carry this information, so each
+/// node is asked once after each of its starts. Safe for concurrent use.
 /// </summary>
 internal sealed class LeanNodes(IHosts hosts, TimeProvider time)
 {

@@ -4,12 +4,14 @@ namespace Wetware.Host.Services.Detached;
 internal static class Limits
 {
     /// <summary>
-    /// The most instances in a cluster. Each node reads the state of all of them in each round. Further programs are refused.
+    /// The most instances of programs in a cluster. Each node reads the state of all of them at every <c>Round</c> interval. Further
+    /// programs are refused.
     /// </summary>
     public const int InstancesMax = 1_024;
 
     /// <summary>
-    /// The maximum size in bytes of a name, so that it fits the registry with the suffix of an instance. Longer ones are refused.
+    /// The maximum size in bytes of a program's name, so that it still fits the registry of processes with an instance's suffix, such as
+    /// "/3". Longer ones are refused.
     /// </summary>
     public const int NameBytesMax = 200;
 
@@ -33,7 +35,7 @@ internal static class Limits
     /// </summary>
     public const int ConditionsMax = 16;
 
-    /// <summary>The delay after the first failure. It doubles with each further one.</summary>
+    /// <summary>The delay before an instance is restarted after its first failure. It doubles with each further failure.</summary>
     public static TimeSpan BackoffMin => TimeSpan.FromMilliseconds(100);
 
     /// <summary>The longest delay before a program whose run has ended is restarted.</summary>
@@ -47,7 +49,10 @@ internal static class Limits
     /// <summary>A run that lasts this long resets the count of failures, and so the restart delay.</summary>
     public static TimeSpan StableAfter => TimeSpan.FromSeconds(10);
 
-    /// <summary>An instance that is pending for longer gets a health condition. A restart of its node takes less.</summary>
+    /// <summary>
+    /// An instance that waits longer than this for a node to start it gets a health condition. An ordinary restart of its node takes less
+    /// time, and so raises none.
+    /// </summary>
     public static TimeSpan PendingMax => TimeSpan.FromSeconds(30);
 
     /// <summary>

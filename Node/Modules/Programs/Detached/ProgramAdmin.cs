@@ -17,8 +17,8 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
     // This node makes one change at a time. Concurrent changes would conflict, and make each other start again.
     private readonly FairSemaphore<PeerId> _writer = new(capacity: 1, holdersPerKey: 1);
 
-    /// <summary>Creates a program, or replaces the given revision of it. Returns false if the program has another revision.</summary>
-    /// <exception cref="WetwareException">It is refused, and nothing has changed.</exception>
+    /// <summary>Creates a program, or replaces it if <c>revision</c> is not 0. Returns false if the program has another revision.</summary>
+    /// <exception cref="WetwareException">The program is refused, and nothing has changed.</exception>
     public async Task<bool> PutAsync(
         Delegator caller,
         ProgramSpec spec,
@@ -128,7 +128,8 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
 
             await CheckInstancesAsync(caller, program, old, [.. all.Where(one => one.Name != program.Name), program]).ConfigureAwait(false);
 
-            // These two steps ignore the caller's cancellation, which would leave a pinned module without a program.
+            // Pinning the module and storing the program ignore the caller's cancellation. A cancellation between them would leave a pinned
+            // module without a program.
             if (
                 await modules.PinAsync(module, CancellationToken.None).ConfigureAwait(false) is { } isPinned
                 && await store.PutAsync(program, revision, version, isPinned, CancellationToken.None).ConfigureAwait(false)

@@ -11,7 +11,7 @@ internal sealed class ProgramConditions
     private Dictionary<string, TimeSpan> _pendingSince = [];
     private volatile HealthCondition[] _current = [];
 
-    /// <summary>Safe for concurrent use.</summary>
+    /// <summary>The conditions that the latest <c>Update</c> has found. Any thread can read this.</summary>
     public IEnumerable<HealthCondition> Current => _current;
 
     public void Update(IEnumerable<StoredProgram> programs, ProgramSurvey survey, TimeSpan now)

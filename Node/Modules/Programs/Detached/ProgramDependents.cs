@@ -69,7 +69,7 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
 
     /// <summary>
     /// Moves each program that is bound to the drained node to the node with the fewest such programs. Programs with a private folder stay,
-    /// and instances with a count move by themselves.
+    /// and programs with a fixed count of instances need no help, because other nodes take their instances over.
     /// </summary>
     public async Task DrainAsync(PeerId drained, CancellationToken stop)
     {

@@ -27,7 +27,10 @@ namespace Wetware.Host.Services.Detached;
 /// </remarks>
 internal sealed class ProgramModules(ModuleContext node, ProgramStore store, BytecodeStore bytecode)
 {
-    /// <summary>The position of the layer in a WebAssembly binary: after four bytes of magic number and two of version.</summary>
+    /// <summary>
+    /// The offset of the layer field, which tells core modules from components, in a WebAssembly binary: after four bytes of magic number
+    /// and two of version.
+    /// </summary>
     private const int LayerOffset = 6;
 
     /// <summary>The layer of a core module. A component has layer 1.</summary>

@@ -66,13 +66,13 @@ internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean, IHosts hos
             stop
         );
 
-    /// <inheritdoc cref="PutAsync"/>
+    /// <summary>Removes a program. Returns false if it has changed since the caller read it.</summary>
     public async Task<bool> RemoveAsync(StoredProgram program, CancellationToken stop)
     {
         var isRemoved = await DeleteAsync(Specs + program.Name, program.Revision, stop).ConfigureAwait(false);
 
         // A new version tells the nodes about the removal. It is a separate write, because a full disk refuses it but allows the deletion.
-        // Nodes then notice the removal within a few seconds.
+        // If it fails, nodes still notice the removal within a few seconds, when they next read all programs.
         using var limit = stop.WithTimeout(Limits.Upkeep);
         await ((Task)keys.CommitAsync([QueueOperation.Put(keys.Key(Version), default)], limit.Token)).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing
@@ -80,11 +80,11 @@ internal sealed class ProgramStore(ReservedKeys keys, LeanNodes lean, IHosts hos
         return isRemoved;
     }
 
-    /// <inheritdoc cref="PutAsync"/>
+    /// <summary>Deletes a key. Returns false if it no longer has the given revision.</summary>
     public Task<bool> DeleteAsync(string key, ulong revision, CancellationToken stop) =>
         keys.CommitAsync([Expect(key, revision), QueueOperation.Delete(keys.Key(key))], stop);
 
-    /// <inheritdoc cref="PutAsync"/>
+    /// <summary>Stores the state of an instance. Returns false if its program or its stored state has changed meanwhile.</summary>
     public Task<bool> ReportAsync(Slot slot, ProgramInstance state, ulong stateRevision, CancellationToken stop) =>
         keys.CommitAsync([.. Expect(slot, stateRevision), QueueOperation.Put(keys.Key(slot.StateKey), Encode(state))], stop);
 

@@ -7,9 +7,9 @@ using Wetware.Host.Services.Processes;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Makes this node run its share of the detached programs, which the cluster stores and keeps running. Each round compares the runners with
-/// the node's own replica, and waits for no other node. So programs whose instances need no lock keep running, and restart, while there is
-/// no majority.
+/// Makes this node run its share of the detached programs, which the cluster stores and keeps running. Each periodic round compares the
+/// instances that run here with the programs in the node's own replica, and waits for no other node. So instances that need no cluster-wide
+/// lock (those of programs without a fixed count) keep running, and restart, while the cluster has no quorum.
 /// </summary>
 internal sealed class ProgramSupervisor : IAsyncDisposable
 {
@@ -25,7 +25,7 @@ internal sealed class ProgramSupervisor : IAsyncDisposable
     private readonly Lock _lock = new();
 
     /// <summary>
-    /// The runner of each instance, guarded by the lock. Invariant: an entry stays until its process has ended, so two processes never
+    /// The runner of each instance, guarded by <c>_lock</c>. Invariant: an entry stays until its process has ended, so two processes never
     /// share a private folder.
     /// </summary>
     private readonly Dictionary<(string Name, int Index), Entry> _runners = [];

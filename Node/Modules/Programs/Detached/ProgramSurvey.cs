@@ -20,7 +20,7 @@ internal sealed class ProgramSurvey(
 
     public IReadOnlyDictionary<string, (ProgramInstance State, ulong Revision)> States => states;
 
-    /// <summary>Whether an operator has drained or removed a node.</summary>
+    /// <summary>Whether an operator has drained or removed the given node.</summary>
     public bool IsLeaving(PeerId node) => leaving.Count > 0 && leaving.Contains(NodeName.Of(node));
 
     /// <summary>

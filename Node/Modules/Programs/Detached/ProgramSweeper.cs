@@ -3,7 +3,10 @@ using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Services.Detached;
 
-/// <summary>Deletes what removed programs and instances leave behind: the folders on this node, and the replicated states.</summary>
+/// <summary>
+/// Deletes what removed programs and instances leave behind: their private folders on this node, and the replicated keys with the
+/// instances' states.
+/// </summary>
 internal sealed class ProgramSweeper : IAsyncDisposable
 {
     private readonly ModuleContext _node;

@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// Identifies one instance of a detached program (one that the cluster keeps running): by an index if the program has a count, and
-/// otherwise by its node.
+/// Identifies one instance of a detached program (one that the cluster keeps running): by an index if the program has a fixed count of
+/// instances, and otherwise by its node.
 /// </summary>
 internal readonly record struct Slot(StoredProgram Program, int Index, PeerId Node)
 {
@@ -21,7 +21,7 @@ internal readonly record struct Slot(StoredProgram Program, int Index, PeerId No
 
     public string StateKey => HasLock ? $"{States}{Program.Id:x16}/{Index}" : $"{States}{Program.Id:x16}/{NodeName.Of(Node)}";
 
-    /// <summary>Its name in the registry of processes.</summary>
+    /// <summary>The instance's name in the registry of processes.</summary>
     public string Name => HasLock || !Program.Node.IsNone ? WithIndex(Program.Name) : $"{Program.Name}/{NodeName.Of(Node)}";
 
     /// <summary>

@@ -6,9 +6,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// The lock of one instance of a detached program: a reserved key with a time to live, whose first revision is the fencing token. It has
-/// the timing of a <see cref="LockHandle"/>, but no session can reach it. Invariant: <see cref="IsHeld"/> is false before the key can
-/// expire.
+/// The lock of one instance of a detached program: a reserved key with a time to live, whose first revision is the fencing token. It is
+/// renewed and given up on the same schedule as a <see cref="LockHandle"/>, but no session can reach it. Invariant: <see cref="IsHeld"/> is
+/// false before the key can expire.
 /// </summary>
 internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueueCommands commands, TimeProvider time) : IAsyncDisposable
 {
@@ -19,7 +19,7 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
     private Task _keeping = Task.CompletedTask;
     private ulong _revision;
 
-    /// <summary>When the last successful write was sent.</summary>
+    /// <summary>The <c>TimeProvider</c> timestamp at which the last successful write of the key was sent.</summary>
     private long _sent;
 
     public ulong FencingToken { get; private set; }
@@ -95,7 +95,8 @@ internal sealed class SlotLock(Slot slot, PeerId self, ProgramStore store, IQueu
     }
 
     /// <summary>
-    /// Returns whether this object still holds the key, and reads its revision. A write that got no answer may have changed that.
+    /// Returns whether this object still holds the key, and reads the key's current revision. A write that got no answer may have changed
+    /// the revision.
     /// </summary>
     private async Task<bool> FindOwnAsync(CancellationToken stop)
     {

@@ -5,8 +5,8 @@ namespace Wetware.Host.Services.Detached;
 
 /// <summary>
 /// Decides when this node asks for the free lock of an instance (a slot) of a detached program. All nodes rank the candidates in the same
-/// way, and a node waits longer the lower its rank is. So instances spread without a coordinator. If two nodes ask anyway, only one gets
-/// the lock.
+/// way, and a node waits longer the more nodes rank before it. So instances spread without a coordinator. If two nodes ask anyway, only one
+/// gets the lock.
 /// </summary>
 internal sealed class SlotPlacement(PeerId self)
 {
@@ -18,7 +18,7 @@ internal sealed class SlotPlacement(PeerId self)
     private static readonly TimeSpan s_failoverStep = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// The wait for each rank at the first start of an instance. It is long, because nodes learn of a new specification at different times,
+    /// The delay step at the first start of an instance. It is long, because nodes learn of a new specification at different times,
     /// and an election can delay their requests.
     /// </summary>
     private static readonly TimeSpan s_firstStep = TimeSpan.FromSeconds(5);
@@ -27,7 +27,7 @@ internal sealed class SlotPlacement(PeerId self)
 
     /// <summary>Returns the slots whose locks this node should take now.</summary>
     /// <param name="programs">The programs with a fixed count of instances that may run on this node.</param>
-    /// <param name="survey">The cluster.</param>
+    /// <param name="survey">The current nodes, instance states and lock holders.</param>
     /// <param name="now">The time since the node has first read the programs.</param>
     public List<Slot> Choose(IEnumerable<StoredProgram> programs, ProgramSurvey survey, TimeSpan now)
     {
@@ -44,8 +44,8 @@ internal sealed class SlotPlacement(PeerId self)
                 var since = _freeSince[(program.Revision, slot.Index)] = before.GetValueOrDefault((program.Revision, slot.Index), now);
                 var state = survey.StateOf(slot);
 
-                // After a restart of all nodes, the node with the private folder may be the last to return. So a node that has just started
-                // waits for it, for one time to live of the lock.
+                // After a restart of all nodes, the node with the private folder may be the last to return. So any other node leaves the
+                // instance alone until it has itself been running for the lock's time to live.
                 var awaitsFolder =
                     program.Spec.FolderBytes > 0 && state is not null && state.Node != self && now < program.Spec.LockTimeToLive;
                 if (
@@ -62,8 +62,8 @@ internal sealed class SlotPlacement(PeerId self)
     }
 
     /// <summary>
-    /// Orders the candidates for an instance. The node that ran it last comes first if it has the private folder. Otherwise, that node has
-    /// failed or is stopping, and comes last.
+    /// Orders the candidates for an instance. The node that ran it last comes first if it has the private folder and was able to start it.
+    /// Otherwise, that node has failed or is stopping, and comes last, unless the specification has changed since.
     /// </summary>
     private static List<PeerId> Rank(Slot slot, ProgramSurvey survey, Dictionary<PeerId, int> loads)
     {

@@ -11,7 +11,7 @@ internal static class SpecRules
 {
     private const long FolderBytesMin = 8 << 10;
 
-    /// <exception cref="WetwareException">It is invalid.</exception>
+    /// <exception cref="WetwareException">The specification is invalid.</exception>
     public static void Check(ProgramSpec spec, long nodeFolderBytes)
     {
         Require(

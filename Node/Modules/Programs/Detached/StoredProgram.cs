@@ -8,12 +8,15 @@ using Wetware.Protocol.Wire;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>A detached program (one that the cluster keeps running), as it is stored in the replicated keys.</summary>
-/// <param name="Spec">Invariant: it has passed <see cref="SpecRules"/>, and its node is empty or a peer id.</param>
+/// <param name="Spec">The specification. Invariant: it has passed <see cref="SpecRules"/>, and its node is empty or a peer id.</param>
 /// <param name="Owner">The account whose rights apply.</param>
 /// <param name="Certificate">The certificate with which nodes admit the owner.</param>
-/// <param name="SessionLimits">The limits on programs by which the starting session was restricted.</param>
+/// <param name="SessionLimits">
+/// The resource limits for programs, as grant texts, to which the session that stored this program was restricted. They apply in addition
+/// to the owner's limits.
+/// </param>
 /// <param name="Id">Random, so that a later program with the same name does not get its folders.</param>
-/// <param name="ModuleBytes">The size of its module.</param>
+/// <param name="ModuleBytes">The size of its WebAssembly module in bytes.</param>
 internal sealed record StoredProgram(
     ProgramSpec Spec,
     PeerId Owner,
@@ -23,7 +26,7 @@ internal sealed record StoredProgram(
     long ModuleBytes
 )
 {
-    /// <summary>The environment, in the registry of processes, in which the instances of detached programs are named.</summary>
+    /// <summary>The environment (namespace) of the registry of processes in which the instances of detached programs are named.</summary>
     public const string NameEnvironment = "default";
 
     public ulong Revision { get; private init; }

@@ -4,7 +4,8 @@ using Wetware.Host.Services.Processes;
 namespace Wetware.Host.Services.Detached;
 
 /// <summary>
-/// The output of a process that has no reader. Only its last bytes are kept, once for the instance and once for the process.
+/// The output of a process that has no reader. Only its last bytes are kept, in two buffers: one for this process, and one for the detached
+/// program's instance, which spans restarts.
 /// </summary>
 internal sealed class TailStream(OutputTail instance, OutputTail process) : SequentialStream(FileAccess.Write)
 {

@@ -19,8 +19,8 @@ internal static class Limits
     public const int EnvironmentNamesMax = NamesMax / 4 * 3;
 
     /// <summary>
-    /// Milliseconds for which the names of a silent node stay valid. This is longer than an election. Afterwards, other processes can take
-    /// them.
+    /// Milliseconds for which the names of a node's processes stay valid after the node last renewed them. This is longer than an election.
+    /// Afterwards, other processes can take the names.
     /// </summary>
     public const int LeaseMilliseconds = 5_000;
 

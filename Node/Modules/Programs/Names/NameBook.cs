@@ -25,8 +25,8 @@ internal sealed class NameBook(ReservedKeys keys)
         await LiveAsync(await keys.GetAsync(Entries + path).ConfigureAwait(false)).ConfigureAwait(false);
 
     /// <summary>
-    /// Gives a name to a process, which must run on this node or in another runtime. If a live process has the name,
-    /// <paramref name="mayReplace"/> decides, after that process was read.
+    /// Gives a name to a process, which must run on this node or in another runtime. If another live process has the name, it is replaced
+    /// only if <paramref name="mayReplace"/> returns true. That function is called after the current holder has been read.
     /// </summary>
     /// <exception cref="WetwareException">Another process has the name.</exception>
     public async Task PutAsync(string path, ProcessAddress process, Func<bool>? mayReplace, CancellationToken cancellationToken)
@@ -83,7 +83,7 @@ internal sealed class NameBook(ReservedKeys keys)
         ];
     }
 
-    /// <summary>Removes names, unless one of them has changed.</summary>
+    /// <summary>Removes names atomically. Returns false, and removes none, if one of them has changed since it was read.</summary>
     public Task<bool> RemoveAsync(Entry[] entries, CancellationToken cancellationToken) =>
         keys.CommitAsync([.. entries.SelectMany(entry => Removal(entry.Path, entry.Revision))], cancellationToken);
 

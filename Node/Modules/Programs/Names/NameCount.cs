@@ -13,7 +13,7 @@ internal sealed class NameCount
     private readonly List<Put> _puts = [];
     private int _total;
 
-    /// <summary>Counts a put before it starts.</summary>
+    /// <summary>Counts the write of a name (a put) before that write starts.</summary>
     /// <exception cref="WetwareException">There is no room.</exception>
     public Put Begin(string environment)
     {
@@ -46,7 +46,7 @@ internal sealed class NameCount
         }
     }
 
-    /// <summary>Called with the environment of each name that was read.</summary>
+    /// <summary>Called after a sweep, with the environment of each name that remains. Replaces the counts.</summary>
     public void EndSweep(IEnumerable<string> environments)
     {
         lock (_lock)

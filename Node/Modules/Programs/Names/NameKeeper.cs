@@ -7,7 +7,10 @@ using Wetware.Host.Services.Processes;
 
 namespace Wetware.Host.Services.Names;
 
-/// <summary>Names the processes of this node, keeps their names alive, and removes them when they end. Safe for concurrent use.</summary>
+/// <summary>
+/// Names the processes of this node, renews the lease that keeps their names valid, and removes a name when its process ends. Safe for
+/// concurrent use.
+/// </summary>
 internal sealed class NameKeeper : IAsyncDisposable
 {
     private readonly NameBook _book;
@@ -122,7 +125,10 @@ internal sealed class NameKeeper : IAsyncDisposable
         return _hasNames || !isSwept;
     }
 
-    /// <summary>Removes the names of this node's ended processes, and of nodes that are gone. Returns false after a conflict.</summary>
+    /// <summary>
+    /// Removes the names of this node's ended processes, and of nodes that are gone. Returns false if a name changed meanwhile, so that the
+    /// sweep must be repeated.
+    /// </summary>
     private async Task<bool> SweepAsync(CancellationToken stop)
     {
         _count.BeginSweep();

@@ -16,7 +16,7 @@ namespace Wetware.Host.Services.Processes;
 /// <param name="session">The session that the program was started with.</param>
 /// <param name="executor">Starts children of the program.</param>
 /// <param name="hasExecutor">Whether the program's session includes the executor.</param>
-/// <param name="leases">The executors that the program leases on other nodes.</param>
+/// <param name="leases">The executors on other nodes that the program has obtained. They are revoked when it ends.</param>
 internal sealed class BootContextServer(
     GuestProcess process,
     HeldSession? session,

@@ -28,10 +28,10 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
 
     public ProgramCompiler Compiler { get; } = new(options, logger ?? NullLogger.Instance, shares);
 
-    /// <summary>Reads a blob of at most the given number of bytes; null outside a node.</summary>
+    /// <summary>Reads a blob of at most the given number of bytes. The property is null when programs run without a node.</summary>
     public Func<Cid, long, CancellationToken, Task<byte[]>>? ReadBlob { get; set; }
 
-    /// <summary>Stores a copy. Returns null if it is larger than the whole cache.</summary>
+    /// <summary>Stores a copy of the bytecode, and returns its content id; null if the bytecode is larger than the whole cache.</summary>
     public Cid? Put(ReadOnlySpan<byte> bytecode)
     {
         if (bytecode.Length > _bytesMax)
@@ -97,7 +97,7 @@ internal sealed class BytecodeStore(ProcessOptions options, ILogger? logger = nu
         }
     }
 
-    /// <summary>Compiles an ordinary program for the default engine.</summary>
+    /// <summary>Compiles bytecode for the default engine, and checks that it is a program: a module that exports <c>_start</c>.</summary>
     /// <exception cref="WetwareException">The bytecode is invalid, or is not a program.</exception>
     public async Task<IModule> LoadProgramAsync(Cid cid, byte[] bytecode, PeerId account, CancellationToken cancellationToken)
     {

@@ -6,8 +6,8 @@ namespace Wetware.Host.Services.Processes;
 
 /// <summary>
 /// Schedules compilations in two queues, so that long ones do not hold up short ones. Each starts in the short queue. If it takes too long
-/// there, it moves to the long queue; if that has no free place, it is cancelled and starts again when one is free. Safe for concurrent
-/// use.
+/// there, it moves to the long queue; if the long queue has no free place, the compilation is cancelled, and starts again when a place
+/// there is free. Safe for concurrent use.
 /// </summary>
 internal sealed class CompileQueue(TimeSpan shortTime)
 {

@@ -7,15 +7,15 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// What runs in a new instance of a WebAssembly module: the start function of the module, and then an exported function with numeric
-/// arguments, if the caller has named one.
+/// What runs in a new instance of a WebAssembly module: the module's export <c>_start</c> or <c>_initialize</c>, and then an exported
+/// function with numeric arguments, if the caller has named one.
 /// </summary>
 internal sealed class EntryPoint(string? start, string? function, Value[] arguments)
 {
     private const string Command = "_start";
     private const string Reactor = "_initialize";
 
-    /// <summary>The entry of an ordinary program.</summary>
+    /// <summary>The entry point of an ordinary program, which only runs <c>_start</c>.</summary>
     public static EntryPoint Main { get; } = new(Command, null, []);
 
     /// <exception cref="WetwareException">The module does not export the function, or the function takes other arguments.</exception>

@@ -6,7 +6,8 @@ namespace Wetware.Host.Services.Processes;
 
 /// <summary>
 /// The executors (capabilities that start programs) of other nodes that one program uses. Each is leased for that program: what the program
-/// starts through it is killed when the program ends, or when a connection in between is lost. Safe for concurrent use.
+/// starts through it is killed when the program ends, or when a connection on the way to the executor's node is lost. Safe for concurrent
+/// use.
 /// </summary>
 internal sealed class ExecutorLeases : IDisposable
 {
@@ -14,8 +15,8 @@ internal sealed class ExecutorLeases : IDisposable
     private readonly List<Entry> _entries = [];
     private bool _isOver;
 
-    /// <summary>Leases an executor, or returns the existing lease. The caller must dispose it.</summary>
-    /// <param name="source">Borrowed.</param>
+    /// <summary>Leases an executor, or returns the existing lease. The caller must dispose the result.</summary>
+    /// <param name="source">The executor to lease. The caller keeps its reference.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="RpcException">The lease is refused, the program has ended, or it has too many leases.</exception>
     public async Task<Executor.Client> LeaseAsync(Executor.Client source, CancellationToken cancellationToken)

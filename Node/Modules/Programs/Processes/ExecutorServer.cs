@@ -13,7 +13,7 @@ namespace Wetware.Host.Services.Processes;
 
 /// <summary>Serves an executor: the capability that starts programs. The programs that it starts form one process group.</summary>
 /// <param name="table">The programs of the node.</param>
-/// <param name="bytecode">The bytecode of the node.</param>
+/// <param name="bytecode">The node's cache of bytecode, and its compiler.</param>
 /// <param name="group">The group of the programs that it starts.</param>
 /// <param name="isHolder">Whether the group ends with the last reference to this object.</param>
 internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode, ProcessGroup group, bool isHolder = false)
@@ -161,8 +161,8 @@ internal sealed class ExecutorServer(ProcessTable table, BytecodeStore bytecode,
     }
 
     /// <summary>
-    /// Creates the executor with which a program starts children. Like the program, the executor is revoked when the account's rights
-    /// change.
+    /// Creates the executor with which a program starts children. When the account's rights change, the executor is revoked, just as the
+    /// program is ended.
     /// </summary>
     public Executor.Client NewExecutor(uint child)
     {

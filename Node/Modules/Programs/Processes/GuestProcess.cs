@@ -6,7 +6,7 @@ using Wetware.Wasm.Wasi;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>A program on its own thread. Safe for concurrent use.</summary>
+/// <summary>A WebAssembly program that runs on its own thread. Safe for concurrent use.</summary>
 internal sealed class GuestProcess : IDisposable
 {
     /// <summary>How long the last output of a killed program waits for its reader.</summary>
@@ -50,11 +50,14 @@ internal sealed class GuestProcess : IDisposable
     public required ProcessorShares Shares { get; init; }
 
     /// <summary>
-    /// Whether the program has ever started a child. If not, its end needs no search for descendants. Guarded by the lock of the table.
+    /// Whether the program has ever started a child. If not, its end needs no search for descendants. Guarded by the lock of the
+    /// <c>ProcessTable</c>.
     /// </summary>
     public bool HasHadChildren { get; set; }
 
-    /// <summary>Whether it is about to be killed, and so can start no children. Guarded by the lock of the table.</summary>
+    /// <summary>
+    /// Whether the program is about to be killed, and so can start no children. Guarded by the lock of the <c>ProcessTable</c>.
+    /// </summary>
     public bool IsDoomed { get; set; }
 
     public ProgramThread? Thread { get; private set; }
@@ -72,7 +75,9 @@ internal sealed class GuestProcess : IDisposable
     /// <param name="ended">Called once on that thread when the program has ended.</param>
     public void Start(Action<GuestProcess> ended) => GuestThread.Create(() => RunAndFinish(ended), _limits).Start();
 
-    /// <summary>Releases the memory. The program must not be running. The program's thread calls this when the program ends.</summary>
+    /// <summary>
+    /// Releases the program's WebAssembly memory. The program must not be running. The program's thread calls this when the program ends.
+    /// </summary>
     public void Dispose()
     {
         lock (_lock)
@@ -83,7 +88,10 @@ internal sealed class GuestProcess : IDisposable
     }
 
     /// <summary>Stops the program at its next function call, loop iteration or wait. Does nothing if it has ended.</summary>
-    /// <param name="quota">The quota that it has exceeded, which ends it like a trap; null for a plain kill.</param>
+    /// <param name="quota">
+    /// Describes the quota that the program has exceeded. The program then ends as trapped, with this text as the reason. Null for a plain
+    /// kill.
+    /// </param>
     public void Kill(string? quota = null)
     {
         lock (_lock)
@@ -110,7 +118,8 @@ internal sealed class GuestProcess : IDisposable
 
         watch.End(end);
 
-        // A slow reader gets all output. Until then, the program counts against the limits and can be killed.
+        // Wait until even a slow reader has received all output. Meanwhile, the program still counts towards the limits on running
+        // programs, and a kill ends the wait.
         var delivered = _spec.Streams.EndAsync();
         delivered.WaitAsync(_store.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
         Dispose();

@@ -8,14 +8,16 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Answers a program's calls on its socket. Disposing it cancels all calls in progress and releases the program's references.
+/// The node's end of the Cap'n Proto RPC connection over a WebAssembly program's socket. It answers the program's calls. Disposing it
+/// cancels all calls in progress and releases the program's references.
 /// </summary>
 internal sealed class GuestVat : IDisposable
 {
     // The most bytes in flight in each direction of the socket. Beyond it, the writer waits.
     private const int PipeBytesMax = 256 << 10;
 
-    // The limits on the memory that a program can make the host use. They still allow large bytecode.
+    // The limits on the memory that a program's calls can make the node use. They still let the program send large bytecode, to start a
+    // child.
     private static readonly RpcOptions s_options = RpcOptions.Inline with
     {
         InboundCallBytesMax = 4 << 20,

@@ -6,17 +6,17 @@ namespace Wetware.Host.Services.Processes;
 
 /// <summary>
 /// Wraps an anchor (a named slot in a node's memory) for one program. Sessions that the program finds at or below it contain only the
-/// services that the program was granted, and their executors (capabilities that start programs) are leased to it, so they end with it.
-/// Owns the anchor.
+/// services that the program was granted, and their executors (capabilities that start programs) are leased to the program, so whatever it
+/// starts through them is killed when it ends. Owns the anchor.
 /// </summary>
 internal sealed class LeasedAnchorServer(Anchor.Client anchor, ExecutorLeases leases, Func<string, bool> isGranted)
     : Anchor.IServer,
         IDisposable
 {
     /// <summary>Wraps an anchor.</summary>
-    /// <param name="anchor">Borrowed; null is wrapped as null.</param>
+    /// <param name="anchor">The anchor to wrap. The caller keeps its reference. A null capability is returned unwrapped.</param>
     /// <param name="leases">The executor leases of the program.</param>
-    /// <param name="isGranted">Whether the program has the service with a name.</param>
+    /// <param name="isGranted">Returns whether the program was granted the named service.</param>
     public static Anchor.Client Wrap(Anchor.Client anchor, ExecutorLeases leases, Func<string, bool> isGranted) =>
         anchor.Capability.IsNull ? anchor.AddRef() : Anchor.Client.Serve(new LeasedAnchorServer(anchor.AddRef(), leases, isGranted));
 

@@ -4,8 +4,8 @@ namespace Wetware.Host.Services.Processes;
 internal static class Limits
 {
     /// <summary>
-    /// The longest chain of executors (capabilities that start programs) that are leased from one another. A program needs one lease for
-    /// each node in between. Longer chains are refused.
+    /// The longest chain of executors (capabilities that start programs) that are leased from one another. The chain grows by one lease for
+    /// each node between a program and the executor that it uses. Longer chains are refused.
     /// </summary>
     public const int ExecutorDepthMax = 16;
 
@@ -49,16 +49,21 @@ internal static class Limits
     /// <summary>Bytes of memory that a compilation gets even on a small host, because programs of a few megabytes need them.</summary>
     public const long CompileBytesMin = 384 << 20;
 
-    /// <summary>The maximum number of modules that wait to be compiled in advance. Further ones are compiled when they start.</summary>
+    /// <summary>
+    /// The maximum number of modules that wait to be compiled in advance. Further ones are compiled only when a program is started from
+    /// them.
+    /// </summary>
     public const int PreparationsMax = 8;
 
     /// <summary>
-    /// Milliseconds between two samples of the programs' processor use. Until the next sample, a new program can take processors from its
-    /// node.
+    /// Milliseconds between two samples of the programs' processor use. Until the next sample, a new program may still use the processors
+    /// that are reserved for the node.
     /// </summary>
     public const int SampleMilliseconds = 100;
 
-    /// <summary>Seconds that a start waits for the compiler. Then it fails, and its compilation is cancelled.</summary>
+    /// <summary>
+    /// Seconds that the start of a program waits for the compiler. Then the start fails, and its compilation is cancelled.
+    /// </summary>
     public const int CompileSecondsMax = 300;
 
     /// <summary>
@@ -78,14 +83,18 @@ internal static class Limits
     /// </summary>
     public const int ReasonCharactersMax = 500;
 
-    /// <summary>Milliseconds between two checks of the quotas. In this time, a program can fill about half a gigabyte of memory.</summary>
+    /// <summary>
+    /// Milliseconds between two checks of the programs' processor time and total memory. In this time, a program can fill about half a
+    /// gigabyte of memory.
+    /// </summary>
     public const int QuotaMilliseconds = 250;
 
-    /// <summary>The maximum number of message leases that the host renews for one program. Further ones are refused.</summary>
+    /// <summary>The maximum number of message leases that the node renews for one program. Further ones are refused.</summary>
     public const int ProgramLeasesMax = 64;
 
     /// <summary>
-    /// The maximum size in bytes of the leased messages of a program, which the host keeps too. At this limit, further leases are refused.
+    /// The maximum size in bytes of the leased messages of a program, of which the node keeps a copy. At this limit, further leases are
+    /// refused.
     /// </summary>
     public const int ProgramLeaseBytesMax = 4 << 20;
 

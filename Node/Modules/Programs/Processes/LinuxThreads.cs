@@ -14,7 +14,7 @@ internal static unsafe partial class LinuxThreads
     private const int AttributeBytes = 48;
     private const int MaskBytes = 128;
 
-    /// <summary>The id of this thread; 0 on other systems.</summary>
+    /// <summary>The kernel's id of the current thread; 0 unless the system is Linux on x64 or Arm64.</summary>
     public static int Current =>
         !OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture is not (Architecture.X64 or Architecture.Arm64)
             ? 0
@@ -22,7 +22,7 @@ internal static unsafe partial class LinuxThreads
 
     private static bool IsX64 => RuntimeInformation.ProcessArchitecture == Architecture.X64;
 
-    /// <summary>The ids of all threads of a process; none if it has ended, or if no descriptor is left.</summary>
+    /// <summary>The ids of all threads of a process; none if it has ended, or if no file descriptor is left to read /proc.</summary>
     public static HashSet<int> List(int process)
     {
         try
@@ -55,7 +55,7 @@ internal static unsafe partial class LinuxThreads
         }
     }
 
-    /// <summary>The resident memory of a process without the files that it maps; 0 if it has ended.</summary>
+    /// <summary>The resident memory of a process in bytes, without the files that it maps; 0 if it has ended.</summary>
     public static long PrivateBytes(int process)
     {
         try

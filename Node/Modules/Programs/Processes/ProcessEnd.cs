@@ -5,10 +5,10 @@ using Wetware.Wasm.Wasi;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>How a process ended.</summary>
-/// <param name="Ending">How it ended.</param>
+/// <param name="Ending">Whether it exited, trapped or was killed.</param>
 /// <param name="ExitCode">The exit code of the program; 134 after a trap and 137 after a kill, as in shells.</param>
-/// <param name="Reason">The reason; empty if it exited by itself.</param>
-/// <param name="Results">The results of the function that was called.</param>
+/// <param name="Reason">Why it trapped, or "killed"; empty if it exited by itself.</param>
+/// <param name="Results">If the caller named an exported function to run, the values that it returned, separated by spaces.</param>
 internal readonly record struct ProcessEnd(Ending Ending, uint ExitCode, string Reason, string Results = "")
 {
     // 128 plus the numbers of SIGABRT and SIGKILL.
@@ -29,7 +29,7 @@ internal readonly record struct ProcessEnd(Ending Ending, uint ExitCode, string 
 
     /// <summary>
     /// Converts what a running program has thrown: an exit, a trap, a missing import, or a bug in a host function. Each ends the program,
-    /// but not its host.
+    /// but not the node that runs it.
     /// </summary>
     public static ProcessEnd Of(Exception failure) =>
         failure switch

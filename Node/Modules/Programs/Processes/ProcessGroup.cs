@@ -12,8 +12,10 @@ internal sealed class ProcessGroup
     private readonly ProcessGroup? _above;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <param name="owner">The parent of the programs: the root for a session, or the program that starts them.</param>
-    /// <param name="budget">The budget of the session.</param>
+    /// <param name="owner">
+    /// The pid of the programs' parent: that of the program that starts them, or <c>ProcessTable.Root</c> if a session starts them.
+    /// </param>
+    /// <param name="budget">The count and the limits of the session to which the programs are charged.</param>
     public ProcessGroup(uint owner, SessionBudget budget)
     {
         Owner = owner;
@@ -34,7 +36,7 @@ internal sealed class ProcessGroup
 
     public SessionBudget Budget { get; }
 
-    /// <summary>The number of groups that contain it.</summary>
+    /// <summary>The number of groups that contain this one; 0 if it is not leased.</summary>
     public int Depth { get; }
 
     public bool IsLeased => _above is not null;

@@ -60,7 +60,7 @@ public sealed record ProcessOptions
     [Setting("Memory of all programs; 0 for half the memory budget. Beyond it, the largest programs are stopped.", Min = "0")]
     public long TotalMemoryBytesMax { get; init; }
 
-    /// <summary>The processor time that a program can use on Linux; null for no limit.</summary>
+    /// <summary>The total processor time that a program can use before it is stopped; null for no limit. Enforced only on Linux.</summary>
     [Setting("Processor time that a program can use on Linux. Unlimited by default.", Min = "10ms")]
     public TimeSpan? CpuTimeMax { get; init; }
 
@@ -120,7 +120,7 @@ public sealed record ProcessOptions
     [Setting("Sum of the sizes of the private folders of detached programs. One account can have three quarters.", Min = "0")]
     public long FolderBytesMax { get; init; } = 16L << 30;
 
-    /// <summary>The limits of one program.</summary>
+    /// <summary>The engine's options for one program with the given limits on memory and running time.</summary>
     internal StoreOptions StoreLimits(long memoryBytes, TimeSpan? wallTime) =>
         new()
         {

@@ -5,7 +5,7 @@ using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>The program to run and its environment. Owns the references.</summary>
+/// <summary>The program to run and its environment. Owns its streams and its session.</summary>
 /// <param name="Cid">The content id of the module's bytecode.</param>
 /// <param name="Module">The compiled bytecode.</param>
 /// <param name="Arguments">All arguments, the program's name first.</param>
@@ -31,7 +31,7 @@ internal sealed record ProcessSpec(
 
     public EntryPoint Entry { get; init; } = EntryPoint.Main;
 
-    /// <summary>The time limit for the program, if it is shorter than the general one.</summary>
+    /// <summary>How long the program can run. It applies only if it is shorter than the limits of the node and the account.</summary>
     public TimeSpan? WallTimeMax { get; init; }
 
     /// <summary>The name of the import module through which a program gets its socket to the node.</summary>

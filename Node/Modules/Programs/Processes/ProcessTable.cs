@@ -62,10 +62,10 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
     /// </summary>
     public Task Changed => _changed.Next;
 
-    /// <summary>Starts a program below another.</summary>
+    /// <summary>Starts a program as the child of another program, or of the root.</summary>
     /// <param name="spec">The program. The process takes ownership of its streams, unless this method throws.</param>
     /// <param name="group">The group of the new program. The parent must be the owner of the group, or visible to the group.</param>
-    /// <param name="parent">The parent; 0 for the owner.</param>
+    /// <param name="parent">The pid of the parent; 0 for the owner of the group.</param>
     /// <exception cref="RpcException">A limit is reached, the group has ended, or the parent is not visible to the group.</exception>
     public GuestProcess Start(ProcessSpec spec, ProcessGroup group, uint parent = 0)
     {
@@ -101,7 +101,8 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
 
     /// <summary>
     /// The programs that a process group may list and kill, parents before children. A group that was created inside another sees its own
-    /// programs. Any other group sees all descendants of its owner.
+    /// programs. Any other group sees the children of its owner (the parent process of its programs), but those of other accounts only if
+    /// it belongs to an operator or to the node. A group also sees all descendants of the programs that it sees.
     /// </summary>
     public List<GuestProcess> List(ProcessGroup group)
     {
@@ -302,8 +303,8 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
     }
 
     /// <summary>
-    /// Chooses the run queue of an account. Each gets its own up to a limit, and further accounts share the least used one. So the number
-    /// of runnable programs has a bound.
+    /// Chooses the run queue of an account, in which its programs take turns on the processors. Each account gets its own queue, up to a
+    /// limit, and further accounts share the least used one. So the number of programs that run at the same moment has a bound.
     /// </summary>
     private GuestTurns ChooseTurns()
     {

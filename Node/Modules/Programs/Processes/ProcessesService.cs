@@ -6,10 +6,11 @@ using Wetware.Rpc;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Runs programs on the node. The programs of a session form a group, which is killed when the session's last owner is gone.
+/// Runs programs on the node. The programs of a session form a group, which is killed when the session's own executor (the capability that
+/// starts programs) is released. Borrowed copies of the session do not keep the group alive.
 /// </summary>
 /// <param name="table">The programs of the node.</param>
-/// <param name="bytecode">Returns the bytecode of the node.</param>
+/// <param name="bytecode">Returns the node's cache of bytecode.</param>
 /// <param name="guard">The node's guard, which catches the exceptions of callbacks.</param>
 internal sealed class ProcessesService(Lazy<ProcessTable> table, Func<BytecodeStore> bytecode, Guard guard) : ISessionService
 {

@@ -5,12 +5,12 @@ using Wetware.Host.Platform.Loops;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Samples which programs want to run, and confines the threads of busy accounts to their share of the processors. Each node does so as if
-/// it were alone in its process. It runs only while there are programs. Other threads are not affected, because the runtime gives each new
-/// thread all processors. Safe for concurrent use.
+/// Samples which programs want to run, and confines the threads of busy accounts to their share of the processors. Several nodes in one
+/// process do not coordinate their shares. Sampling runs only while there are programs. Threads that a confined thread creates are not
+/// confined, because .NET gives each new thread all processors. Safe for concurrent use.
 /// </summary>
 /// <param name="reserved">The number of processors that the node wants for itself.</param>
-/// <param name="jobs">Watches the sampling.</param>
+/// <param name="jobs">Supervises the background task that takes the samples.</param>
 internal sealed class ProcessorShares(int reserved, JobSupervisor jobs)
 {
     // The share of an account's load that carries over to the next sample, so that a short pause does not end its confinement.
@@ -25,8 +25,8 @@ internal sealed class ProcessorShares(int reserved, JobSupervisor jobs)
     private bool _isSampling;
 
     /// <summary>
-    /// The processors of the process. Under a CPU quota, only the first few are used. So the list then starts at a random processor, and
-    /// nodes on one host do not all choose the same ones.
+    /// The processors on which the process may run. Under a CPU quota, programs are confined to the first few of this list. The list then
+    /// starts at a random processor, so that nodes on one host do not all choose the same ones.
     /// </summary>
     private int[] All { get; } = OperatingSystem.IsLinux() ? Rotated(LinuxThreads.Processors(Environment.ProcessId)) : [];
 

@@ -6,7 +6,10 @@ using Wetware.Protocol;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>Transfers whole blobs with the capability of a session, which may end meanwhile.</summary>
+/// <summary>
+/// Stores and reads whole blobs for a program. It holds its own reference to the session's capabilities, because the caller's may be
+/// released during a transfer.
+/// </summary>
 internal sealed class ProgramBlobs(HeldSession? session) : IDisposable
 {
     private readonly HeldSession _held = session is { Wire.Blobs.Capability.IsNull: false }

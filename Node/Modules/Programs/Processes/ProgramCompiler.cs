@@ -5,7 +5,10 @@ using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>Chooses the engine of a program, and compiles it once. No engine is loaded before that. Safe for concurrent use.</summary>
+/// <summary>
+/// Chooses the WebAssembly engine for a program, compiles the program, and caches the result. No engine is loaded before the first
+/// compilation. Safe for concurrent use.
+/// </summary>
 internal sealed class ProgramCompiler
 {
     private readonly CompileQueue _queue = new(TimeSpan.FromSeconds(Limits.ShortCompileSeconds));

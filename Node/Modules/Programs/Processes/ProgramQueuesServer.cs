@@ -97,7 +97,9 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
             call.Cancellation
         );
 
-    /// <summary>Cancels all calls, also later ones, and returns the leased messages. Call it once.</summary>
+    /// <summary>
+    /// Cancels all current and future calls, and gives the program's leased messages back to their queues. Call it only once.
+    /// </summary>
     public async Task EndAsync()
     {
         using var held = _held;

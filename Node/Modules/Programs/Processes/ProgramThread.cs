@@ -3,7 +3,9 @@ using Wetware.Wasm;
 
 namespace Wetware.Host.Services.Processes;
 
-/// <summary>A thread on Linux that runs or compiles a program. It must be disposed before it ends. Safe for concurrent use.</summary>
+/// <summary>
+/// A thread on Linux that runs or compiles a program. That thread must dispose this object before it ends. Safe for concurrent use.
+/// </summary>
 internal sealed class ProgramThread(int id, PeerId account, int[] all, Action<ProgramThread> left) : IDisposable
 {
     // A child process that uses less processor time than this between two samples counts as idle. Even a waiting one uses a little.

@@ -3,8 +3,9 @@ using Wetware.Core;
 namespace Wetware.Host.Services.Processes;
 
 /// <summary>
-/// Kills programs that exceed their processor time or the memory of all programs. It uses the figures of the operating system, so it works
-/// for every engine. Like the OOM killer of Linux, it chooses the largest programs. Not safe for concurrent use.
+/// Kills a program that exceeds its limit on processor time, and kills programs when all of them together exceed their limit on memory. It
+/// uses the figures of the operating system, so it works for every engine. For memory, like the OOM killer of Linux, it chooses the largest
+/// programs. Not safe for concurrent use.
 /// </summary>
 internal sealed class Quotas(ProcessOptions options)
 {

@@ -4,7 +4,8 @@ namespace Wetware.Host.Services.Processes;
 internal static class Reaper
 {
     /// <summary>
-    /// Marks programs as about to be killed, and returns those that were not marked yet. The caller must hold the lock of their table.
+    /// Marks programs as about to be killed, and returns those that were not marked yet. The caller must hold the lock of their
+    /// <c>ProcessTable</c>.
     /// </summary>
     public static List<GuestProcess> Doom(List<GuestProcess> programs)
     {

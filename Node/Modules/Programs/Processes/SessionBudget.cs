@@ -13,7 +13,7 @@ internal sealed class SessionBudget(SessionRights? rights = null)
 
     public PeerId Account => rights?.Account ?? PeerId.None;
 
-    /// <summary>Whether the cluster runs the programs, and not a connected session.</summary>
+    /// <summary>Whether the programs are detached: the cluster keeps them running, and they do not end with a client's session.</summary>
     public bool IsDetached { get; init; }
 
     /// <summary>The limits of the account, in addition to those of the node.</summary>

@@ -45,7 +45,7 @@ internal sealed class SinkStream(ByteSink.Client sink, OutputPump pump, OutputTa
 
     public override void Flush()
     {
-        // Writes are sent at once, so there is nothing to flush.
+        // The pump sends each write as soon as it can, so there is nothing to flush.
     }
 
     /// <summary>Returns when all written data has been received or is lost.</summary>

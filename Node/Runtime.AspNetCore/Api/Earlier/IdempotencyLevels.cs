@@ -7,8 +7,9 @@ namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>
 /// Chooses between the current protocol for idempotency keys and those of releases 0.3 and 0.4, which this folder keeps. The old protocols
-/// are needed until an upgrade is finalized: a command may be unable to record its own reply, and a retry can reach a node of an earlier
-/// release. Afterwards, they only answer retries whose records they have written.
+/// are needed until an upgrade is finalized, which raises the cluster level (the version of the replicated behaviour). Before that, a
+/// command may be unable to record its own reply, and a retry can reach a node of an earlier release. Afterwards, the old protocols only
+/// answer retries whose records they have written.
 /// </summary>
 internal static class IdempotencyLevels
 {
@@ -38,8 +39,8 @@ internal static class IdempotencyLevels
         }
         catch (KeyReusedException reused)
         {
-            // The key may have a record in the format of an earlier release. These reads throw too, unless that record belongs to this
-            // request.
+            // The key may only look reused, because its record has the format of an earlier release. These reads throw the same exception
+            // if the record belongs to a different request. Otherwise, the earlier protocol serves the request below.
             foreach (var group in (await call.Account.FormerGroups.OfAsync(reused.Place, call.Stop)).Append(reused.Place.Group))
             {
                 await IdempotencyRecord.Of(call)!.ReadAsync(group);
@@ -47,7 +48,7 @@ internal static class IdempotencyLevels
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unsupported)
         {
-            // The required cluster level (the version of the replicated behaviour) has not reached the request's shard yet.
+            // The required cluster level has not reached the request's shard yet.
         }
 
         try

@@ -10,7 +10,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.AspNetCore.Api.Earlier;
 
 /// <summary>What the cluster knows about a request with an idempotency key.</summary>
-/// <param name="Revision">The revision of the record.</param>
+/// <param name="Revision">The revision of the replicated key that holds the record.</param>
 /// <param name="Reply">The response; null until it is stored.</param>
 /// <param name="Intent">
 /// Until the response is stored: the ids that the first attempt has chosen and every retry must reuse, such as a command's session and
@@ -82,7 +82,7 @@ internal sealed class IdempotencyRecord
     /// <param name="group">The placement group of the record.</param>
     /// <param name="reply">The response.</param>
     /// <param name="revision">The revision that the record must have: 0 for none, or null for any.</param>
-    /// <returns>The status; null if it is unknown.</returns>
+    /// <returns>The status of the write; null if it failed with an exception, so that its outcome is unknown.</returns>
     public async Task<QueueStatus?> StoreAsync(GroupId group, Reply reply, ulong? revision = null)
     {
         if (reply.Body.Length > QueueLimits.ValueBytesMax)

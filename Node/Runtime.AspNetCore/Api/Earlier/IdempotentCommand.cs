@@ -20,8 +20,8 @@ internal static class IdempotentCommand
     /// </summary>
     public static async Task<Reply?> TryExecuteAsync(ApiCall call, MachineHandle handle, int version)
     {
-        // A replica that has applied the level FeatureLevel.IdempotencyKeys has all records from before that level, so a stale read is
-        // enough. Any other replica catches up through a linearizable read.
+        // A replica that has reached the cluster level FeatureLevel.IdempotencyKeys has all records that were written below that level, so
+        // a stale read is enough. Any other replica catches up through a linearizable read.
         var record = IdempotencyRecord.Of(call)!;
         var known = await record.ReadAsync(GroupInfo.First, isStale: await call.Account.HasLevelAsync(FeatureLevel.IdempotencyKeys));
         return known is null && await call.Account.HasLevelAsync(FeatureLevel.IdempotencyKeys)

@@ -17,7 +17,7 @@ namespace Wetware.AspNetCore.Api.Earlier;
 /// <param name="deliver">Makes the response from a reply of a queue; null if there are no messages.</param>
 internal sealed class IdempotentLease(ApiCall call, IdempotencyRecord record, Func<QueueId, QueueReply, Reply?> deliver)
 {
-    /// <summary>Returns null if no message is ready.</summary>
+    /// <summary>Leases the messages, or replays the stored response. Returns null if no message is ready.</summary>
     public async Task<Reply?> RunAsync(QueueCommand wanted)
     {
         record.IntentLifetime = TimeSpan.FromMilliseconds(wanted.VisibilityMilliseconds);

@@ -20,11 +20,11 @@ internal sealed class IdempotentLock(ApiCall call, IdempotencyRecord record, Loc
     private const int IdBytes = 16;
     private readonly string _name = call.Name();
 
-    /// <summary>Returns null if others keep the lock for longer than the wait.</summary>
+    /// <summary>Acquires the lock, and returns the response; null if others hold the lock for longer than <c>wait</c>.</summary>
     public async Task<Reply?> AcquireAsync(TimeSpan wait, Func<LockLease, Reply> respond, CancellationToken waiting)
     {
         options.Validate();
-        // Release 0.3.0 stores all responses about locks in group 1.
+        // Release 0.3.0 stores all responses about locks in Raft group 1, even for a lock in another group. So look there first.
         if (call.Group != GroupInfo.First && await record.ReadAsync(GroupInfo.First) is { Reply: { } earlier })
         {
             return earlier;

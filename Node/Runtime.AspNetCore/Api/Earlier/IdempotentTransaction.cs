@@ -32,7 +32,7 @@ internal sealed class IdempotentTransaction(ApiCall call, IdempotencyRecord reco
     private bool HasOutcomes => _sent!.Operations.Any(static one => one.Kind is OperationKind.Enqueue or OperationKind.Delete);
 
     /// <summary>Commits the transaction and returns its response. For a retry, returns the response of the first attempt.</summary>
-    /// <param name="commit">Commits through this object, and returns its response.</param>
+    /// <param name="commit">Commits the transaction by calling this object's <c>ExecuteAsync</c>, and returns the HTTP response.</param>
     public async Task<Reply> RunAsync(Func<Task<Reply>> commit)
     {
         var reply = await commit();

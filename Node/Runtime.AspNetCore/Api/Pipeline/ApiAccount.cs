@@ -9,15 +9,15 @@ using Wetware.Host.Startup;
 namespace Wetware.AspNetCore.Api.Pipeline;
 
 /// <summary>
-/// The session that all requests of an account share, so that their commands are batched. It ends when the rights change or the node stops.
-/// Safe for concurrent use.
+/// The session that all requests of an account share, so that their commands are batched. It ends when the account's rights change or the
+/// node stops. Safe for concurrent use.
 /// </summary>
 internal sealed class ApiAccount
 {
     /// <summary>The age at which a cached queue is looked up again, in case its options have changed.</summary>
     private static readonly TimeSpan s_queueAgeMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a failed request waits for the directory to say which Raft groups hold its queues.</summary>
+    /// <summary>How long a failed request waits for the directory of queues to say which Raft groups hold its queues.</summary>
     private static readonly TimeSpan s_homesTimeout = TimeSpan.FromSeconds(0.5);
 
     private readonly NodeRun _run;
@@ -132,8 +132,8 @@ internal sealed class ApiAccount
         _level >= level || (_level = await _run.Layers.Replication.First.LevelAsync()) >= level;
 
     /// <summary>
-    /// Checks that this node reaches a quorum of a Raft group. The check is skipped while group 1 has a leader and no alert,
-    /// because that leader raises its alert for a problem in any group.
+    /// Checks that this node reaches a quorum of a Raft group. The check is skipped while group 1 has a leader whose alert (a flag for
+    /// trouble in the cluster) is not raised, because that leader raises the alert for a problem in any group.
     /// </summary>
     /// <exception cref="WetwareException">No quorum of the group answered.</exception>
     public async Task RequireQuorumAsync(GroupId group, CancellationToken stop)

@@ -9,7 +9,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
-/// <summary>An admitted request to the API. Not safe for concurrent use.</summary>
+/// <summary>A request to the API that has passed authentication and the limits on requests. Not safe for concurrent use.</summary>
 internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccount account)
 {
     private static readonly Parameter<string> s_prefixedKey = Parameter.IdempotencyKey with { Name = "X-Idempotency-Key" };
@@ -39,7 +39,7 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
     /// </summary>
     public required CancellationToken Stop { get; init; }
 
-    /// <summary>Canceled when the host begins to stop.</summary>
+    /// <summary>Canceled when the application begins to stop.</summary>
     public required CancellationToken Draining { get; init; }
 
     /// <summary>The placement group (shard) of the request's keys and locks; group 1 by default.</summary>
@@ -53,7 +53,7 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
 
     public T? Get<T>(Parameter<T> parameter) => parameter.In(context.Request);
 
-    /// <summary>A parameter of the path.</summary>
+    /// <summary>Returns the decoded value of a parameter in the path, such as <c>{name}</c>.</summary>
     public string Name(string name = "name") => PathNames.Read(context, operation.Pattern, name);
 
     public T Json<T>()
@@ -63,8 +63,8 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
     }
 
     /// <summary>
-    /// Returns a hash that identifies the request. It ignores what can differ between retries: the path's prefix, the token, and the order
-    /// of parameters.
+    /// Returns a hash that identifies the request. It ignores what can differ between retries: the prefix under which the API is mapped,
+    /// the bearer token, and the order of parameters.
     /// </summary>
     public byte[] Hash()
     {
@@ -92,8 +92,8 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
     }
 
     /// <summary>
-    /// Returns a source that is canceled at the deadline, when the host begins to stop, or when the client disconnects. The caller must
-    /// dispose it.
+    /// Returns a source that is canceled at the request's deadline, when the application begins to stop, or when the client disconnects.
+    /// The caller must dispose it.
     /// </summary>
     public CancellationTokenSource BeginWaiting() =>
         CancellationTokenSource.CreateLinkedTokenSource(Stop, Draining, context.RequestAborted);

@@ -18,8 +18,8 @@ internal sealed class ApiServer(HttpGate gate)
 {
     private const int NamedGroupsMax = 8;
 
-    // The cached accounts. Each is keyed by the object that lives as long as its rights; the anonymous account is keyed by the current run
-    // of the node.
+    // The cached accounts. Each is keyed by the Life object of its rights, so its entry goes away after the rights change. The anonymous
+    // account is keyed by the current run of the node, which is replaced when the node restarts.
     private readonly ConditionalWeakTable<object, Lazy<ApiAccount>> _accounts = [];
     private readonly SharedQuota _memory = new(ExceededLimit.Of(HttpLimits.BodiesBytesMax), "bytes of HTTP bodies in memory");
 

@@ -32,7 +32,7 @@ internal static class EventStream
     {
         var response = call.Context.Response;
         response.ContentType = MediaType;
-        // Without these, nginx and the compression of an embedding application hold events back.
+        // Without this header and DisableBuffering, nginx and the compression of an embedding application hold events back.
         response.Headers["X-Accel-Buffering"] = "no";
         call.Context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         using var life = call.BeginWaiting();

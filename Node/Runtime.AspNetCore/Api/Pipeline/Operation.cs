@@ -15,7 +15,7 @@ internal enum OperationTime
     Streaming,
 }
 
-/// <summary>A route of the API. The routing table, the checks of requests and the OpenAPI document are all made from it.</summary>
+/// <summary>A route of the API. The ASP.NET Core endpoints, the checks of requests and the OpenAPI document are all made from it.</summary>
 /// <param name="Id">Its name in generated clients.</param>
 /// <param name="Method">The HTTP method.</param>
 /// <param name="Pattern">The path.</param>
@@ -33,7 +33,7 @@ internal sealed record Operation(string Id, string Method, string Pattern, strin
     /// <summary>The type of the JSON body; <see cref="Stream"/> for raw bytes; null for none.</summary>
     public Type? Takes { get; init; }
 
-    /// <summary>The limit for the body.</summary>
+    /// <summary>The maximum size of the request body in bytes. A larger body is refused.</summary>
     public ExceededLimit BodyLimit { get; init; } = ExceededLimit.Of(HttpLimits.JsonBytesMax);
 
     /// <summary>The type of the JSON response, or of the data of its events; <c>Stream</c> for raw bytes; null for none.</summary>

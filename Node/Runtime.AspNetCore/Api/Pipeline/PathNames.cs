@@ -21,7 +21,7 @@ internal static class PathNames
         var path = context.Features.Get<IHttpRequestFeature>()?.RawTarget?.Split('?', 2)[0] ?? "";
         if (!path.Contains('%', StringComparison.Ordinal) && !path.Contains("/.", StringComparison.Ordinal))
         {
-            // A test server provides no raw request target, so use the routed value.
+            // The raw path has no escapes or dot segments, or there is no raw path, as with a test server. So use the routed value.
             return WithSlashes(routed);
         }
 

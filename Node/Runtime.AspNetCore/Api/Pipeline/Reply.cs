@@ -54,7 +54,7 @@ internal sealed record Reply(int Status, string MediaType = "", ReadOnlyMemory<b
             (response.ContentType, response.ContentLength) = (MediaType, Body.Length);
         }
 
-        // Write in parts, because the web server copies whatever it is given.
+        // Write in parts, because the web server copies each write into its buffer. One write would duplicate a large body in memory.
         for (var at = 0; at < Body.Length; at += PartBytes)
         {
             await response.Body.WriteAsync(Body.Slice(at, Math.Min(PartBytes, Body.Length - at)), stop);

@@ -18,8 +18,8 @@ internal sealed class RequestBody(SharedQuota memory, PeerId account) : IDisposa
     /// <summary>The body. Its buffer is not pooled, because a command can still read it after the request has stopped waiting.</summary>
     public ReadOnlyMemory<byte> Bytes => _buffer.AsMemory(0, _length);
 
-    /// <exception cref="WetwareException">It is too large, or the node has no room for it.</exception>
-    /// <exception cref="BadHttpRequestException">It is incomplete or late.</exception>
+    /// <exception cref="WetwareException">The body is too large, or the node has no room for it.</exception>
+    /// <exception cref="BadHttpRequestException">The body is incomplete, or has not arrived in time.</exception>
     public async ValueTask ReadAsync(HttpRequest request, ExceededLimit limit, CancellationToken stop)
     {
         if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false })

@@ -55,8 +55,8 @@ internal sealed class CreateQueueRequest(ApiCall call) : AdminRequest(call)
     private Task<QueueInfo?> FindAsync(string name) => Call.Commands.TryDescribeAsync(name, Call.Stop);
 
     /// <summary>
-    /// Chooses the Raft group of the last partition in advance, because the recorded response names it. Returns null if the choice must
-    /// wait for a shard split.
+    /// Chooses the Raft group of the last partition in advance, because the response names that group, and is stored for retries by the
+    /// same command that creates the partition. Returns null if no group can be chosen yet, as during the split of a group.
     /// </summary>
     private async Task<GroupId?> ChooseGroupAsync(string[] names, QueueOptions options)
     {

@@ -54,7 +54,8 @@ internal static class MachineApi
             return earlier;
         }
 
-        // A state machine has one set of idempotency keys for all callers. Each account gets its own by hashing the key with the account.
+        // A state machine has one set of idempotency keys for all callers. So the key is hashed with the account, which keeps the keys of
+        // different accounts apart.
         var account = call.Account.Rights.Account;
         var hash = IdempotencyRules.HashOf(key);
         hash = account == IdempotencyKeys.Anonymous ? hash : IdempotencyRules.OfAccount(account, hash);

@@ -105,8 +105,9 @@ internal static class PublishApi
         var messages = call.Json<MessageBatch>().Messages.Select(static message => (message.Bytes, message.ToOptions()));
         var queue = await call.QueueAsync(call.Name());
 
-        // Below the cluster level FeatureLevel.WholeTransactions, a queue may accept just a part of a batch. Only the outcomes of the
-        // individual messages then say which part.
+        // Below the cluster level FeatureLevel.WholeTransactions, a queue may accept just a part of a batch. The batch is then sent as a
+        // plain publish, in which each message reports by itself whether it has hit the queue's limit, so that the client learns which part
+        // was accepted.
         var isPlain = !await call.Account.HasLevelAsync(FeatureLevel.WholeTransactions);
         return await TransactionRequest.RunAsync(
             call,

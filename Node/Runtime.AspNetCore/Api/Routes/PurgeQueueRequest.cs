@@ -25,8 +25,8 @@ internal sealed class PurgeQueueRequest(ApiCall call) : AdminRequest(call)
     }
 
     /// <summary>
-    /// Puts the number of purged messages into a recorded response. This serves records of release 0.5, which stores a response instead of
-    /// the end offsets if one command can do the whole purge.
+    /// Puts the number of purged messages into a response that was stored for retries. This is for the idempotency records of release 0.5,
+    /// which stores a response instead of the end offsets if one command can do the whole purge.
     /// </summary>
     protected override Reply Complete(Reply planned, QueueReply done) => done.Purged > 0 ? Reply.Json(new Removal(done.Purged)) : planned;
 

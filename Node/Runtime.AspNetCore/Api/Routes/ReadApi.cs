@@ -61,7 +61,7 @@ internal static class ReadApi
             },
         ];
 
-    /// <summary>The first messages, up to the limit of the request and <see cref="HttpLimits.ValuesBytesMax"/>.</summary>
+    /// <summary>The first messages, up to the request's <c>limit</c> parameter and <see cref="HttpLimits.ValuesBytesMax"/>.</summary>
     public static async Task<(List<StoredMessage> Messages, bool IsFull)> PageAsync(ApiCall call, IAsyncEnumerable<ScannedMessage> all)
     {
         var (page, bytes, limit) = (new List<StoredMessage>(), 0L, call.Get(Limit) ?? PageMessages);
@@ -100,14 +100,14 @@ internal static class ReadApi
     {
         call.Account.Rights.Require(ServiceNames.Queues, GrantText.Consume, queue.Name);
 
-        // Event ids name the cluster's incarnation and the queue's id, because an offset means another message after a restore, and in a
-        // later queue with this name.
+        // Event ids name the cluster's incarnation (an id that a restore changes) and the queue's id. The same offset means a different
+        // message after a restore, or in a later queue with this name.
         var origin = $"{call.Account.Incarnation:x16}-{queue.Id.Value}-";
         var recovery = await queue.GetRecoveryAsync(stop);
         var source = $"{origin}{recovery.Count}-";
 
-        // The client library treats offset 0 as the oldest message. Here, an explicit offset, even 0, asks to be told about removed
-        // messages.
+        // The client library treats offset 0 as the oldest remaining message. Here, an explicit offset, even 0, is taken literally, so that
+        // a "skipped" event reports the messages that were removed from there on.
         var isOffset = call.Context.Request.Query[s_from.Name].ToString() is [>= '0' and <= '9', ..];
         var next =
             call.Get(s_last) is { Length: > 0 } id ? Resume(id, origin, queue, recovery)

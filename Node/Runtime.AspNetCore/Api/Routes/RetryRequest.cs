@@ -9,7 +9,7 @@ namespace Wetware.AspNetCore.Api.Routes;
 /// <summary>Redelivers one dead letter of a queue, or all of them.</summary>
 internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
 {
-    /// <summary>What <see cref="DecideAsync"/> has done in each partition.</summary>
+    /// <summary>For each partition, the search for dead letters and the redelivery that <see cref="DecideAsync"/> has begun.</summary>
     private readonly List<(DeadLetterSearch Search, Redrive Redrive)> _parts = [];
 
     public static Parameter<ulong?> Offset { get; } = Parameter.Offset("offset", "One dead letter. The default is all.");

@@ -74,7 +74,9 @@ internal static class WatchApi
     }
 
     /// <summary>The id of an event.</summary>
-    /// <param name="Incarnation">The cluster's id, which a restore changes. A watch with another id starts from the beginning.</param>
+    /// <param name="Incarnation">
+    /// The cluster's id, which a restore changes. If a client resumes with a different one, its watch starts again with the listing.
+    /// </param>
     /// <param name="Revision">
     /// The revision from which to continue; 0 during the initial listing, which is repeated after a reconnect.
     /// </param>

@@ -19,7 +19,7 @@ internal abstract class AdminRequest(ApiCall call)
 
     /// <summary>
     /// Finds the request's intent: the ids of the objects to remove. They are recorded, so that a retry does not remove newer objects with
-    /// the same name. Null if the request only sets a state.
+    /// the same name. Null if the request only sets a state, so that repeating it destroys nothing.
     /// </summary>
     protected virtual Func<Task<ulong[]>>? Resolve => null;
 
@@ -96,7 +96,8 @@ internal abstract class AdminRequest(ApiCall call)
     {
         try
         {
-            // Below the cluster level that is checked here, a retry can reach a node that looks for the idempotency record only in group 1.
+            // Below the cluster level that is checked here, a retry can reach a node that looks for the idempotency record only in Raft
+            // group 1. So DecideAsync, whose command would store the record in the queue's own group, is skipped.
             if (
                 await call.Account.HasLevelAsync(FeatureLevel.IdempotencyInAllGroups)
                 && await DecideAsync(once) is { Note.IsEmpty: false } done

@@ -3,8 +3,8 @@ using Wetware.Client;
 namespace Wetware.AspNetCore.Api.Writes;
 
 /// <summary>
-/// Sends all messages of a request to one partition, except those whose key or message group selects another. The idempotency key
-/// determines that partition, so a retry reaches the partition that has the first attempt's record.
+/// Sends all messages of a request to one partition, except those whose own key or message group selects another. The request's idempotency
+/// key determines the common partition, so a retry reaches the partition that has the first attempt's record.
 /// </summary>
 internal sealed class Partitioner(string? idempotencyKey)
 {

@@ -13,8 +13,8 @@ namespace Wetware.AspNetCore.Api.Writes;
 /// </summary>
 internal readonly record struct Receipt(QueueId Queue, LeaseToken Token)
 {
-    // The size of the fields: the cluster's incarnation (an id that a restore changes), the offset, and 32 bits each for the lease, the
-    // queue and the group. The checksum follows.
+    // The size of the fields: 64 bits each for the cluster's incarnation (an id that a restore changes) and the message's offset, and 32
+    // bits each for the ids of the lease, the queue and its Raft group. The checksum follows.
     private const int FieldBytes = 28;
     private const int Bytes = FieldBytes + sizeof(uint);
 

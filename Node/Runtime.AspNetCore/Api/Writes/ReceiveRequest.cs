@@ -33,7 +33,8 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
         var isSpread = source.Partitions.Any(partition => partition.Group != source.Partitions[0].Group);
 
         // A lease command sees only the idempotency record in its own shard, so the record is looked up first if the partitions are in
-        // several. It is looked up again after the wait, because a message wakes only one of the waiting attempts of a request.
+        // several. It is looked up again after the wait, because a message wakes only one of a request's waiting attempts, and the others
+        // must return the response of that one.
         return await PollAsync(async partition => (isSpread ? await RecallAsync(request) : null) ?? await LeaseAsync(partition, request))
             ?? await RecallAsync(request)
             ?? Nothing;
@@ -137,7 +138,7 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
             : null;
     }
 
-    /// <summary>Returns a partition that may have a message; null when the wait is over. Writes nothing to the log.</summary>
+    /// <summary>Returns a partition that may have a message; null when the wait is over. Writes nothing to the Raft log.</summary>
     private async Task<MessageQueue?> AwaitReadyAsync(MessageQueue[] partitions, TimeSpan time)
     {
         using var waiting = call.BeginWaiting();

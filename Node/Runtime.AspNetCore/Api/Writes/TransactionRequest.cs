@@ -9,11 +9,11 @@ namespace Wetware.AspNetCore.Api.Writes;
 
 /// <summary>A request that is one <see cref="QueueTransaction"/>.</summary>
 /// <param name="call">The request.</param>
-/// <param name="build">Adds its operations. It can run more than once.</param>
+/// <param name="build">Adds the operations to the transaction. It can run more than once.</param>
 /// <param name="respond">Makes the response to a success.</param>
 internal sealed class TransactionRequest(ApiCall call, Func<QueueTransaction, ValueTask> build, Func<TransactionResult, Reply> respond)
 {
-    /// <summary>The response to a failed condition, in place of status 409.</summary>
+    /// <summary>The response if a condition of the transaction fails; null for the usual one with status 409.</summary>
     public Reply? Unmet { get; init; }
 
     public static Task<Reply> RunAsync(ApiCall call, Action<QueueTransaction> build, Func<TransactionResult, Reply> respond) =>
