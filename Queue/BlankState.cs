@@ -7,7 +7,10 @@ namespace Wetware.Queue;
 /// <summary>The state from which a new cluster starts: it has a cluster level (format version), and no queues or keys.</summary>
 internal static class BlankState
 {
-    /// <summary>Its digest (state hash) at each cluster level, from the first. Each digest is part of its level's format.</summary>
+    /// <summary>
+    /// Its digest (state hash) at each cluster level, starting with level 1. Each digest is part of its level's format, and so must never
+    /// change.
+    /// </summary>
     public static ReadOnlySpan<ulong> Digests =>
         [
             0xc5daf82c7dfe672a,

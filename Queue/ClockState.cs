@@ -2,13 +2,13 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// The relation between the replicated clock, which never goes back, and the date on the members' system clocks. It also tracks a gap: a
-/// long time without commands, which expires nothing until a grace period has ended. All zeros below cluster level 5. Times are in
-/// milliseconds.
+/// long time without commands, as when the whole cluster was stopped. The gap does not count towards the expiry of keys and messages until
+/// a grace period has ended. All zeros below cluster level 5. Times are in milliseconds.
 /// </summary>
 /// <param name="Offset">How far the clock is ahead of the members' clocks. Invariant: at most the clock.</param>
 /// <param name="Gap">The length of the gap; 0 if there is none, or its grace period is over.</param>
 /// <param name="GapEnd">The time of the first command after the gap. Messages from before the gap have earlier times.</param>
-/// <param name="GapRevision">The last revision of a key before the gap.</param>
+/// <param name="GapRevision">The revision of the last change of any key before the gap.</param>
 /// <param name="GraceEnd">When the grace period ends, and the gap starts to count towards expiry.</param>
 internal readonly record struct ClockState(ulong Offset, ulong Gap = 0, ulong GapEnd = 0, ulong GapRevision = 0, ulong GraceEnd = 0)
 {

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue;
 
 /// <summary>A command as a replica applies it. Only the index, the time and the bytes affect the replicated state.</summary>
-/// <param name="Index">Its entry.</param>
-/// <param name="Time">When its leader took it, in Unix milliseconds.</param>
-/// <param name="Bytes">The encoded command. The machine reads it in place, and does not keep it.</param>
+/// <param name="Index">The index of its log entry.</param>
+/// <param name="Time">When the leader received it, in Unix milliseconds.</param>
+/// <param name="Bytes">The encoded command. <c>QueueMachine</c> reads it in place, and does not keep it.</param>
 internal readonly record struct CommittedCommand(LogIndex Index, ulong Time, ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>Whether anyone on this node reads the reply. If nobody does, the reply to a lease command may omit the payloads.</summary>

@@ -42,9 +42,11 @@ internal static class Compaction
     /// no error.
     /// </summary>
     /// <param name="state">The state.</param>
-    /// <param name="areMoved">Whether they are copied to new chunks, so that their files and snapshot are not needed any more.</param>
+    /// <param name="areMoved">
+    /// Whether the payloads are copied to new chunks, so that the files and the snapshot that hold them are not needed any more.
+    /// </param>
     /// <param name="skipsDamagedFiles">Whether a chunk whose file fails its checksum is left to the <see cref="DamageSearch"/>.</param>
-    /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
+    /// <exception cref="IOException">A payload is damaged, or cannot be read.</exception>
     public static void ReadAll(QueueState state, bool areMoved, bool skipsDamagedFiles)
     {
         foreach (var chunk in state.Payloads.Chunks.All.Where(static chunk => chunk.IsStored).ToArray())

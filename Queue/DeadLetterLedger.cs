@@ -15,7 +15,9 @@ internal sealed class DeadLetterLedger
     /// </summary>
     public IReadOnlyDictionary<(string Source, LiveQueue Holder), long> Moved => _moved;
 
-    /// <summary>About how many bytes of memory the records take. Replicated, because it decides whether there is room.</summary>
+    /// <summary>
+    /// About how many bytes of memory the records take. Replicated, because it decides whether another record may be added.
+    /// </summary>
     public long Bytes { get; private set; }
 
     /// <summary>The records' contribution to the digest (the hash of the replicated state); 0 without records.</summary>

@@ -13,7 +13,7 @@ internal sealed class DirtyQueues
 
     public bool IsEmpty => _queues.Count == 0;
 
-    /// <summary>The queues that the last command changed.</summary>
+    /// <summary>The queues that the last completed command changed.</summary>
     public List<QueueId> Sealed { get; } = [];
 
     /// <summary>The sum of the hashes of all queues.</summary>

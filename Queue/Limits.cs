@@ -4,17 +4,18 @@ using Wetware.Queue.Snapshots;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The internal limits of the queue state machine. They are constants because all replicas must agree on them. <see cref="QueueLimits"/>
+/// The internal limits of <c>QueueMachine</c>. They are constants because all replicas must agree on them. <see cref="QueueLimits"/>
 /// has the limits for clients.
 /// </summary>
 internal static class Limits
 {
     /// <summary>
-    /// The maximum size of a chunk of the arena (the allocator for stored replies), and so of a block. The largest reply fits in one block.
+    /// The maximum size of a chunk of the arena (the allocator for stored replies), and so of a block that the arena allocates. The largest
+    /// reply fits in one such block.
     /// </summary>
     internal const int ArenaChunkBytes = 1 << 20;
 
-    /// <summary>Bytes of the arena's smallest block: a cache line. Smaller payloads take a whole block.</summary>
+    /// <summary>Bytes of the arena's smallest block: a cache line. Smaller contents take a whole block.</summary>
     internal const int ArenaBlockBytesMin = 64;
 
     /// <summary>
@@ -24,14 +25,14 @@ internal static class Limits
     internal const int PayloadChunkBytes = 1 << 20;
 
     /// <summary>
-    /// The maximum number of payload chunks, so that a payload's location fits in eight bytes. They hold four times the limit on payload
-    /// bytes.
+    /// The maximum number of payload chunks, so that a payload's location fits in eight bytes. That many chunks hold four times the limit
+    /// on payload bytes.
     /// </summary>
     internal const int PayloadChunksMax = 1 << 22;
 
     /// <summary>
-    /// Compaction starts when freed records exceed half of the live bytes by this many chunks. A FIFO queue always leaves a few chunks
-    /// partly used.
+    /// Compaction starts when the freed bytes in payload chunks exceed half of the live bytes plus this many chunks. A FIFO queue always
+    /// leaves a few chunks partly used.
     /// </summary>
     internal const int SparseChunks = 16;
 
@@ -42,25 +43,25 @@ internal static class Limits
     internal const long PayloadBytesCopied = 32 << 20;
 
     /// <summary>
-    /// The maximum size of one part of a snapshot's message index: nearly twice what its messages take if each has all fields.
+    /// The maximum size of one part (file) of a snapshot's message index: nearly twice what its messages take if each has all fields.
     /// </summary>
     internal const int IndexPartBytesMax = 8 << 20;
 
     /// <summary>
-    /// The maximum number of chunks that are being written ahead of their eviction: few enough that the state machine does not wait for the
+    /// The maximum number of chunks that are being written ahead of their eviction: few enough that commands do not wait for the
     /// disk.
     /// </summary>
     internal const int EarlyWritesMax = 8;
 
     /// <summary>
-    /// The maximum number of slots for messages and blocks. It exceeds the clients' limit on messages, so that a full machine can still
-    /// unpack and lease from packed queues, which store many small messages together in blocks.
+    /// The maximum number of slots for messages and blocks. It exceeds the clients' limit on messages, so that a Raft group at that limit
+    /// can still unpack and lease from packed queues, which store many small messages together in blocks.
     /// </summary>
     internal const int SlotsMax = QueueLimits.MessagesMax + (1 << 20);
 
     /// <summary>
-    /// The page memory that a message with all fields needs; its timer and group take seven more bytes. Pages are compacted when the
-    /// average exceeds it.
+    /// The bytes that a message with all fields needs in a page of the message index; its timer and group take seven more bytes. Pages are
+    /// compacted when their average bytes per message exceed this number.
     /// </summary>
     internal const int PageBytesPerMessage = 57;
 
@@ -86,7 +87,10 @@ internal static class Limits
     /// <summary>The size of a leaf of the key tree in bytes: small enough to read the whole leaf for one key.</summary>
     internal const int LeafBytes = 8 << 10;
 
-    /// <summary>Bytes of memory that a leaf takes while it is on disk, with its places in the trees but without its first key.</summary>
+    /// <summary>
+    /// Bytes of memory that a leaf takes while it is on disk, with its entries in the indexes by key and by expiry, but without its first
+    /// key.
+    /// </summary>
     internal const int LeafOverheadBytes = 240;
 
     /// <summary>
@@ -127,7 +131,7 @@ internal static class Limits
     internal const int StepItemsMax = 1024;
 
     /// <summary>
-    /// The maximum number of due items of each kind that a client's command processes while work is overdue: about a tenth of a
+    /// The maximum number of due items of each kind that a client's command processes while work is overdue, which takes about a tenth of a
     /// millisecond.
     /// </summary>
     internal const int BacklogStepItemsMax = 64;
@@ -139,7 +143,7 @@ internal static class Limits
     internal const int TreeItemCost = 4;
 
     /// <summary>
-    /// A moved dead letter counts as one more item per this many bytes, so that one command copies about a megabyte.
+    /// In that budget, a moved dead letter counts as one more item per this many bytes, so that one command copies about a megabyte.
     /// </summary>
     internal const int StepItemBytes = 1024;
 
@@ -157,18 +161,19 @@ internal static class Limits
     internal const int ColdChunksMax = 2;
 
     /// <summary>
-    /// The maximum number of message pages that one command evicts to the disk, in about a millisecond. A command fills at most 32.
+    /// The maximum number of message pages that one command evicts to the disk, in about a millisecond. A command fills at most 32 pages.
     /// </summary>
     internal const int LeavingPagesMax = 128;
 
     /// <summary>
-    /// Message pages and key leaves can each take the size of the payload cache divided by this, in addition to that cache.
+    /// The memory budget for message pages is the size of the payload cache divided by this, in addition to that cache. Key leaves get at
+    /// least as much.
     /// </summary>
     internal const int IndexCachePart = 16;
 
     /// <summary>
-    /// The size at which the in-memory tail of a short packed list becomes a block. Each lane (a sub-queue with its own rate limit) can
-    /// keep this much in memory.
+    /// The size in bytes at which the in-memory tail of a short packed list (a list of a packed queue's messages) becomes a block. Each
+    /// lane (a sub-queue with its own rate limit) can keep this much in memory.
     /// </summary>
     internal const int BlockBytesMin = 1 << 10;
 
@@ -181,23 +186,29 @@ internal static class Limits
     internal const int LaneBlockBytesMax = 8 << 10;
 
     /// <summary>
-    /// The size at which the blocks of a packed queue without lanes stop growing. At this size, there are enough slots for the limit on
-    /// payload bytes.
+    /// The size at which the blocks of a packed queue without lanes stop growing. Each block takes a slot, and at this size the slots
+    /// suffice to reach the limit on payload bytes.
     /// </summary>
     internal const int ScannedBlockBytesMax = 48 << 10;
 
-    /// <summary>The number of dedupe keys in a block: half a disk page. A hash bucket has fewer than this in memory.</summary>
+    /// <summary>
+    /// The number of dedupe keys in a block: half a disk page. Each hash bucket of a set of dedupe keys has fewer keys than this in memory.
+    /// </summary>
     internal const int BlockKeys = 128;
 
     /// <summary>
-    /// The average number of dedupe keys in a bucket at which one is split, so that a 16-bit tag rarely matches by chance.
+    /// The average number of dedupe keys in a bucket at which a bucket is split, so that a 16-bit tag rarely matches by chance.
     /// </summary>
     internal const int BucketKeys = 1024;
 
-    /// <summary>Bytes of memory that a packed list or a bucket of keys takes beside its cells, with its place in a table.</summary>
+    /// <summary>
+    /// Bytes of memory that a packed list or a bucket of keys takes besides its contents, including its entry in a table.
+    /// </summary>
     internal const int ListOverheadBytes = 128;
 
-    /// <summary>Bytes of memory that a lane takes, with a usual label and its places in the tables.</summary>
+    /// <summary>
+    /// Bytes of memory that a lane takes, including a label of usual length and its entries in the queue's collections of lanes.
+    /// </summary>
     internal const int LaneBytes = 448;
 
     /// <summary>The size of a bucket's Bloom filter in bytes: 8 bits for a key on average, so that false positives are rare.</summary>
@@ -221,12 +232,12 @@ internal static class Limits
     internal const int RecentKeysMax = 1 << 20;
 
     /// <summary>
-    /// The number of chunks that the payload cache allows for blocks, which are read individually. Older chunks are left to the operating
-    /// system's cache.
+    /// The number of chunks that the payload cache allows for the blocks of packed queues, which are read individually. Older chunks are
+    /// left to the operating system's cache.
     /// </summary>
     internal const int BlockChunksMax = 2;
 
-    /// <summary>Bytes of memory that the record of a dead letter takes without its error.</summary>
+    /// <summary>Bytes of memory that the record of a dead letter takes without its error text.</summary>
     internal const int DeadLetterBytes = 144;
 
     /// <summary>
@@ -257,11 +268,12 @@ internal static class Limits
     internal const ulong TransferGraceMilliseconds = 5_000;
 
     /// <summary>
-    /// Milliseconds added to that minimum lease for each step that remains until the moved queue opens: the time of a slow step.
+    /// Milliseconds added to <c>TransferGraceMilliseconds</c> for each step of the split that remains until the moved queue enters service.
+    /// It is the duration of a slow step.
     /// </summary>
     internal const ulong TransferStepMilliseconds = 50;
 
-    /// <summary>Checks the relations between the limits once, when the first machine is made.</summary>
+    /// <summary>Checks the relations between the limits whenever a <c>QueueMachine</c> is created.</summary>
     internal static void Check()
     {
         const int ReplyBytesPerMessage = 64;
@@ -276,7 +288,7 @@ internal static class Limits
         Core.Invariant.Check(QueueLimits.PayloadBytesMax + QueueLimits.KeyBytesMax < QueueLimits.CommandBytesMax);
         Core.Invariant.Check(QueueLimits.ReplyBytesMax <= ArenaChunkBytes); // The arena stores a reply as one block.
         Core.Invariant.Check(QueueLimits.TimeMillisecondsMax < ulong.MaxValue - QueueLimits.DelayMillisecondsMax);
-        Core.Invariant.Check(QueueLimits.SessionWindow <= 32); // A client keeps a bit for each place.
+        Core.Invariant.Check(QueueLimits.SessionWindow <= 32);
         Core.Invariant.Check(QueueLimits.SessionBytesTotalMax > (long)QueueLimits.SessionWindow * QueueLimits.ReplyBytesMax);
         Core.Invariant.Check(QueueLimits.PayloadBytesMax <= QueueLimits.PayloadBytesTotalMax);
     }

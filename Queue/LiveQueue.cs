@@ -8,7 +8,7 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue;
 
 /// <summary>
-/// A queue: its list of ready messages, its index by offset, its keys and its counters. Only <see cref="QueueState"/> changes it.
+/// A queue: its list of ready messages, its index by offset, its dedupe keys and its counters. It is part of the <see cref="QueueState"/>.
 /// Invariant: <see cref="Ready"/>, <see cref="Delayed"/>, <see cref="Leased"/>, <see cref="Waiting"/> and <see cref="Dead"/> count the live
 /// messages by state.
 /// </summary>
@@ -49,7 +49,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>When the messages were published.</summary>
     public Timeline Timeline = new();
 
-    /// <summary>The name of the queue for dead messages; empty if they stay.</summary>
+    /// <summary>
+    /// The name of the queue to which messages move when they have used up their attempts; empty if they stay in this queue.
+    /// </summary>
     public byte[] DeadLetters = System.Text.Encoding.UTF8.GetBytes(options.DeadLetters);
 
     /// <summary>The records of its dead letters, by their offsets. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
@@ -79,7 +81,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public QueueRecovery Recovery;
 
-    /// <summary>The order number for the next message that becomes ready. The first is 1.</summary>
+    /// <summary>The order number, which sorts ready and waiting messages, for the next message that enters one of these states.</summary>
     public ulong NextOrder = 1;
 
     public ulong Ready;
@@ -105,7 +107,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public ulong PendingBytesAdded;
     public ulong PendingBytesRemoved;
 
-    /// <summary>The number of its dedupe keys at the end of the last command that changed it.</summary>
+    /// <summary>The number of the queue's dedupe keys at the end of the last command that changed it.</summary>
     public int KeysSealed;
 
     /// <summary><see cref="PackedBytes"/> at the end of the last command that changed it.</summary>
@@ -148,7 +150,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>The slot (the number in the message store) of the message that is leased next; 0 if there is none.</summary>
     public int First => Lanes?.First ?? Line.First;
 
-    /// <summary>Messages that can be leased now. A lane offers one at a time.</summary>
+    /// <summary>The number of messages that can be leased now. Each lane counts as one at most.</summary>
     private ulong Offered => Lanes is null ? Ready : (ulong)Lanes.DueCount;
 
     private ulong Packed => Backlog?.Count ?? 0;
@@ -159,7 +161,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public ulong BytesMax => Options.BytesMax == 0 ? ulong.MaxValue : Options.BytesMax;
 
-    /// <summary>Whether the queue removes messages or forgets keys by itself.</summary>
+    /// <summary>Whether the queue removes messages or forgets dedupe keys by itself.</summary>
     public bool IsRetaining => Options.DropsOldest || Options.RetentionMilliseconds > 0 || Options.DedupeMilliseconds > 0;
 
     public QueueStats Stats =>
@@ -226,7 +228,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         && (Options.DropsOldest ? bytes <= BytesMax : Live < MessagesMax && Bytes + bytes <= BytesMax)
         && NextOffset - Index.Oldest(NextOffset) < QueueLimits.OffsetSpanMax;
 
-    /// <summary>Updates the queue's part of the digest and returns the change of the digest.</summary>
+    /// <summary>Recomputes the queue's hash, which is its part of the digest, and returns the new hash minus the old one.</summary>
     public ulong Seal()
     {
         // The counts are unsigned, so one that has gone below zero would be huge.

@@ -38,7 +38,7 @@ internal struct Message
         set => _packed = ((uint)value << StateShift) | (_packed & ((1u << StateShift) - 1));
     }
 
-    /// <summary>The priority, which never changes.</summary>
+    /// <summary>The priority. It can be set only once, when the message is added.</summary>
     public int Priority
     {
         readonly get => (int)(_packed >> PriorityShift) & QueueLimits.PriorityMax;
@@ -47,7 +47,7 @@ internal struct Message
 
     public readonly bool HasOrder => State is MessageState.Ready or MessageState.Waiting;
 
-    /// <summary>The message's place among the ready and waiting messages of its queue; 0 in other states.</summary>
+    /// <summary>The number that sorts the message among the ready and waiting messages of its queue; 0 in other states.</summary>
     public readonly ulong Order => HasOrder ? SortKey : 0;
 
     /// <summary>When the lease or delay of a leased or delayed message ends. It is stored in <see cref="SortKey"/>.</summary>

@@ -7,9 +7,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The state machine of a message, from its enqueue to its removal: delayed, waiting for earlier messages of its message group, ready,
-/// leased, dead. Each transition updates the counts, lists and timers of the queue, and the digest (the hash of the replicated state). A
-/// slot is a message's number in the message store. Callers check first that a transition is allowed.
+/// The states of a message and their transitions, from its enqueue to its removal: delayed, waiting for earlier messages of its message
+/// group, ready, leased, dead. Each transition updates the counts, lists and timers of the queue, and the digest (the hash of the
+/// replicated state). A slot is a message's number in the message store. Callers check first that a transition is allowed.
 /// </summary>
 internal sealed class MessageLifecycle(QueueState owner)
 {
@@ -119,7 +119,10 @@ internal sealed class MessageLifecycle(QueueState owner)
         return slot;
     }
 
-    /// <summary>Marks a lease as its consumer's only one, because the batch that it asked for has just this message.</summary>
+    /// <summary>
+    /// Marks a lease as its consumer's only one, because the consumer asked for a batch and got just this message. An expiry of such a
+    /// lease counts as an attempt.
+    /// </summary>
     public void MarkOnly(int slot)
     {
         if (_messages.TriesOf(slot) is { Mark: LeaseMark.Shared } tries)
@@ -453,7 +456,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
     }
 
-    /// <summary>Changes the state of a message, and adds it to the digest.</summary>
+    /// <summary>Changes the state of a message, and adds the message's new hash to the digest.</summary>
     private void Become(LiveQueue queue, int slot, MessageState state, ulong sortKey)
     {
         ref var message = ref _messages[slot];

@@ -3,29 +3,35 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
-/// <summary>Where a queue state machine stores the payloads of its messages.</summary>
+/// <summary>Where a <c>QueueMachine</c> stores the payloads of its messages.</summary>
 /// <param name="CacheBytes">The maximum bytes of payloads in memory. Above it, the least recently used chunk is evicted to a file.</param>
-/// <param name="Open">Opens an empty set of files, which the machine disposes of. Null to store all payloads in memory.</param>
+/// <param name="Open">Opens an empty set of files, which the <c>QueueMachine</c> disposes of. Null to store all payloads in memory.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
 {
     /// <summary>All payloads are in memory.</summary>
     public static PayloadOptions InMemory { get; } = new(long.MaxValue, null);
 
-    /// <summary>Returns the number of machines that share the memory. Called on any thread.</summary>
+    /// <summary>
+    /// Returns the number of <c>QueueMachine</c> instances that share the memory for payloads and for changes of keys. Called on any
+    /// thread.
+    /// </summary>
     public Func<int> Sharers { get; init; } = static () => 1;
 
-    /// <summary>Called on any thread when a machine has new work for its <see cref="PayloadRepair"/>. Must not block.</summary>
+    /// <summary>Called on any thread when a <c>QueueMachine</c> has new work for its <see cref="PayloadRepair"/>. Must not block.</summary>
     public Action? Damaged { get; init; }
 
-    /// <summary>One machine's share of the memory for payloads. It stays large enough for a writer and a few readers.</summary>
+    /// <summary>
+    /// One <c>QueueMachine</c>'s share of the memory for payloads, in bytes. Sharing does not reduce it below four chunks, which is enough
+    /// for a writer and a few readers.
+    /// </summary>
     public long CacheBytes
     {
         get => Math.Min(field, Math.Max(field / Sharers(), 4L * ChunkBytes));
         init;
     } = CacheBytes;
 
-    /// <summary>One machine's share of the memory for recent changes of keys, in bytes.</summary>
+    /// <summary>One <c>QueueMachine</c>'s share of the memory for recent changes of keys, in bytes.</summary>
     public long HistoryBytes
     {
         get => Math.Clamp(field / Sharers(), QueueLimits.ValueBytesMax, QueueLimits.ChangeBytesMax);
@@ -40,7 +46,7 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
 
     /// <summary>
     /// Whether a snapshot's metadata is read even if the piece of the file that holds it fails the checksum. The metadata has a checksum of
-    /// its own, and the damage may be in a neighbouring payload. Used when no other copy exists.
+    /// its own, and the damage may be in a neighbouring payload. Used when no other copy of the state exists.
     /// </summary>
     internal bool IsLastCopy { get; init; }
 
@@ -58,10 +64,10 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
 
     /// <summary>
     /// Holds the bytes that were fetched for the current query, so that the query never blocks on the disk.
-    /// Each machine sets this in its own copy of the options.
+    /// Each <c>QueueMachine</c> sets this in its own copy of the options.
     /// </summary>
     internal Storage.QueryReads? Queries { get; init; }
 
-    /// <summary>The bytes that were read ahead for the machine's next command.</summary>
+    /// <summary>The bytes that were read ahead for the <c>QueueMachine</c>'s next command.</summary>
     internal Storage.PrefetchBuffer? Prefetched { get; init; }
 }

@@ -8,7 +8,7 @@ namespace Wetware.Queue;
 
 /// <summary>
 /// Finds and repairs the damaged payloads of one replica, record by record. Nothing here changes the replicated state. Must be used on the
-/// queue state machine's thread. A method throws <see cref="IOException"/> if the disk fails in another way than by damage.
+/// thread that uses the <c>QueueMachine</c>. A method throws <see cref="IOException"/> if the disk fails in another way than by damage.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PayloadRepair
@@ -21,14 +21,17 @@ public sealed class PayloadRepair
     /// <summary>The number of payloads that are known to be damaged.</summary>
     public int Count => _state.Payloads.Damaged.Count;
 
-    /// <summary>Whether a file of the indexes is damaged. A machine builds them again when it is loaded.</summary>
+    /// <summary>
+    /// Whether a file with evicted parts of the indexes of messages and keys is damaged. Loading the state from a snapshot rebuilds those
+    /// files.
+    /// </summary>
     public bool IsIndexDamaged => _state.Cold.IsDamaged;
 
     /// <summary>Whether a payload keeps a damaged or missing file in use. Then a new snapshot would fail, or refer to this file.</summary>
     public bool UsesDamagedFile => _state.Payloads.Damaged.Any(static record => record.Health != PayloadHealth.Lost);
 
     /// <summary>
-    /// Whether a block of a packed queue (many small messages stored together) is damaged. The machine stops at a command that needs it.
+    /// Whether a block of a packed queue (many small messages stored together) is damaged. The replica stops at a command that needs it.
     /// </summary>
     public bool LacksBlock => _state.Payloads.Damaged.Any(static record => record.IsBlock);
 
@@ -83,7 +86,7 @@ public sealed class PayloadRepair
     public bool Search() => _search.Step();
 
     /// <summary>
-    /// Reads all stored payloads, and runs the search for damage to completion. The machine must apply no commands meanwhile.
+    /// Reads all stored payloads, and runs the search for damage to completion. The <c>QueueMachine</c> must apply no commands meanwhile.
     /// </summary>
     public void SearchAll()
     {
@@ -130,8 +133,8 @@ public sealed class PayloadRepair
 
     /// <summary>
     /// Moves the damaged bytes of a message or value to a record that is marked as lost, so that snapshots and backups do not need the
-    /// damaged file. It can still be replaced later. Nothing is moved for a missing file, which may come back, for a block, or at cluster
-    /// level 1, whose releases cannot load such records.
+    /// damaged file. An intact copy can still replace the payload later. Nothing is moved in three cases: the file is missing, and so may
+    /// come back; the payload is a block of a packed queue; or the cluster is at level 1, whose releases cannot load such records.
     /// </summary>
     /// <returns>Whether it was moved.</returns>
     public bool TryMarkLost(DamagedPayload damaged)

@@ -7,8 +7,9 @@ using Wetware.Queue.Snapshots;
 namespace Wetware.Queue;
 
 /// <summary>
-/// The replicated state of a queue state machine at the time of <see cref="QueueMachine.Capture"/>. Any thread can write it as a snapshot
-/// while the machine applies commands. Both share pages, and the machine copies the pages that it changes.
+/// The replicated state of the queues and keys at the time of <see cref="QueueMachine.Capture"/>. Any thread can write it as a snapshot
+/// while the <c>QueueMachine</c> applies commands. The capture shares pages of memory with the live state, which copies a page before it
+/// changes it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QueueCapture
@@ -37,7 +38,8 @@ public sealed class QueueCapture
     }
 
     /// <summary>
-    /// Ends the capture. Call it on the machine's thread, when no thread writes the state. Then the machine can be captured again.
+    /// Ends the capture. Call it on the thread that uses the <c>QueueMachine</c>, when no call of <c>Write</c> is running. Then the state
+    /// can be captured again.
     /// </summary>
     public void Release()
     {

@@ -89,7 +89,10 @@ public sealed class QueueMachine : IDisposable
     /// <summary>About how many bytes a snapshot of the state takes.</summary>
     public long SnapshotBytes => QueueSnapshot.Measure(_state, _sessions);
 
-    /// <summary>The part of <see cref="SnapshotBytes"/> that an <see cref="IPartWriter"/> refers to, and does not write again.</summary>
+    /// <summary>
+    /// The part of <see cref="SnapshotBytes"/> that is in files already, so that a snapshot written to an <see cref="IPartWriter"/> refers
+    /// to those files and does not write these bytes again.
+    /// </summary>
     /// <remarks>
     /// Keys in existing parts (files that snapshots share) are not counted, so that disk space stays reserved for rewriting them all: a
     /// thousand deletions can outdate a gibibyte of parts. New key parts of a snapshot in progress are counted, because they have already
@@ -115,28 +118,34 @@ public sealed class QueueMachine : IDisposable
     /// <summary>Bytes of the replies that command sessions keep.</summary>
     public long ReplyBytes => _sessions.Bytes;
 
-    /// <summary>About how many bytes of memory keys, dedupe keys and the index of messages need, beside what is on disk.</summary>
+    /// <summary>
+    /// About how many bytes of memory the keys, the dedupe keys and the index of messages need. Payloads, the cache of keys and what is on
+    /// disk are not counted.
+    /// </summary>
     public long BytesNeeded => _state.Keys.BytesNeeded + _state.IndexBytes;
 
-    /// <summary>About how many bytes of memory lanes and packed queues need, beside <see cref="BytesNeeded"/>.</summary>
+    /// <summary>
+    /// About how many bytes of memory lanes (rate-limited sub-queues) and packed queues (which store many small messages together in
+    /// blocks) need, in addition to <see cref="BytesNeeded"/>.
+    /// </summary>
     public long PackedBytes => _state.Dirty.PackedBytes;
 
     /// <summary>The queues that the last command changed. Valid until the next command.</summary>
     public IReadOnlyList<QueueId> Changed => _state.Dirty.Sealed;
 
-    /// <summary>The number of keys with values. Any thread can read it.</summary>
+    /// <summary>The number of keys in the key-value store, which excludes dedupe keys. Any thread can read it.</summary>
     public int KeyCount => _state.Keys.Count;
 
     /// <summary>The highest number that a queue has had. Later queues get higher ones.</summary>
     public QueueId LastQueue => new((uint)_state.Queues.LastNumber);
 
-    /// <summary>The revision of the last change of a key.</summary>
+    /// <summary>The revision of the last change of any key.</summary>
     public ulong Revision => _state.Keys.Revision;
 
     /// <summary>
     /// When the next lease or delay ends, or the next message or key expires, in Unix milliseconds; 0 if there is none. It takes effect
-    /// with the first command at or after this time. From level 2 on, a command does a limited amount of this work. While some is overdue,
-    /// this time is not after <see cref="Clock"/>, and each <see cref="QueueCommand.Tick"/> does more.
+    /// with the first command at or after this time. From cluster level 2 on, a command does a limited amount of this work. While some is
+    /// overdue, this time is not after <see cref="Clock"/>, and each <see cref="QueueCommand.Tick"/> does more.
     /// </summary>
     public ulong NextDue => Retention.NextDue(_state);
 
@@ -154,7 +163,9 @@ public sealed class QueueMachine : IDisposable
 
     /// <summary>Applies a command.</summary>
     /// <param name="index">The log index of the command, greater than that of the previous command.</param>
-    /// <param name="time">When the leader took the command, in Unix milliseconds. An earlier time than the clock's changes nothing.</param>
+    /// <param name="time">
+    /// When the leader received the command, in Unix milliseconds. An earlier time than the clock's leaves the clock unchanged.
+    /// </param>
     /// <param name="command">The encoded command. The machine does not keep it.</param>
     /// <param name="reply">Receives the encoded reply, at most <see cref="QueueLimits.ReplyBytesMax"/> bytes.</param>
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
@@ -262,8 +273,8 @@ public sealed class QueueMachine : IDisposable
     }
 
     /// <summary>
-    /// Like <see cref="Query"/>, but never waits for the disk. If a range is not cached, it writes no answer and returns the read for the
-    /// caller to do.
+    /// Like <see cref="Query"/>, but never waits for the disk. If the query needs bytes that are not in memory, it writes no answer and
+    /// returns the disk read, which the caller performs before it tries again.
     /// </summary>
     /// <param name="query">The encoded query.</param>
     /// <param name="answer">Receives the encoded answer.</param>
@@ -400,7 +411,8 @@ public sealed class QueueMachine : IDisposable
     internal void FenceReaders() => RecoveryMarks.FenceReaders(_state);
 
     /// <summary>
-    /// Empties the packed queues to free their memory. Queries then see them as moving to another group. No command may follow.
+    /// Empties the packed queues to free their memory. Queries then see them as moving to another Raft group. No command may be applied
+    /// afterwards.
     /// </summary>
     internal void ShedPacked()
     {
@@ -464,7 +476,7 @@ public sealed class QueueMachine : IDisposable
     /// Reads and verifies all payloads and large values, including those still in the snapshot. Payloads that are already marked as lost
     /// cause no error.
     /// </summary>
-    /// <exception cref="IOException">One is damaged, or cannot be read.</exception>
+    /// <exception cref="IOException">A payload or value is damaged, or cannot be read.</exception>
     public void VerifyPayloads() => Compaction.ReadAll(_state, areMoved: false, skipsDamagedFiles: false);
 
     /// <summary>Frees some memory and disk, as each command does. Call it while no commands come. It changes no replicated state.</summary>
@@ -533,7 +545,8 @@ public sealed class QueueMachine : IDisposable
             return default;
         }
 
-        // Large buffers are rented, because a node can have thousands of machines, and each cannot keep one for the largest command.
+        // Large buffers are rented, because a node can have thousands of QueueMachines, too many to keep a buffer for the largest command
+        // in each.
         var copy = message.Length <= _small.Length ? _small : _large = ByteArrays.Rent(message.Length);
         message.CopyTo(copy);
         return copy.AsMemory(0, message.Length);

@@ -55,10 +55,12 @@ internal sealed class QueueState : IDisposable
         + ((long)Timers.Count * sizeof(int))
         + (Dirty.DedupeKeys * Limits.DedupeKeyBytes);
 
-    /// <summary>The keys with values.</summary>
+    /// <summary>The key-value store. Dedupe keys are not in it.</summary>
     public KeyTable Keys { get; }
 
-    /// <summary>When the next message or key changes with time, in Unix milliseconds; 0 if there is none.</summary>
+    /// <summary>
+    /// When the next timer of a message, expiry of a key or pause of a lane is due, in Unix milliseconds; 0 if there is none.
+    /// </summary>
     public ulong NextDue
     {
         get
@@ -101,7 +103,7 @@ internal sealed class QueueState : IDisposable
     /// </summary>
     public long Work { get; set; }
 
-    /// <summary>The digest of all queues, messages and keys.</summary>
+    /// <summary>The digest (the hash that replicas compare) of all queues, messages and keys.</summary>
     public ulong Digest
     {
         get
@@ -118,7 +120,7 @@ internal sealed class QueueState : IDisposable
         }
     }
 
-    /// <summary>Releases the files, as soon as no frozen copy needs them.</summary>
+    /// <summary>Releases the files, as soon as no snapshot in progress needs them.</summary>
     public void Dispose()
     {
         Payloads.Dispose();
@@ -145,7 +147,8 @@ internal sealed class QueueState : IDisposable
     }
 
     /// <summary>
-    /// Advances the lanes of all queues to the clock. About <c>most</c> lanes are woken, divided equally among the queues.
+    /// Advances the lanes (rate-limited sub-queues) of all queues to the clock. From cluster level 2 on, at most about <c>most</c> lanes
+    /// are woken, divided equally among the queues.
     /// </summary>
     public void AdvanceLanes(int most)
     {
@@ -155,10 +158,12 @@ internal sealed class QueueState : IDisposable
         }
     }
 
-    /// <summary>The hash of a new message, as it is stored.</summary>
+    /// <summary>The hash of a new message's stored bytes, which are its headers and its payload.</summary>
     public uint HashOf(ReadOnlySpan<byte> stored) => HasRuns ? Crc32C.Of(stored) : (uint)StateHash.Of(stored);
 
-    /// <summary>A message as it is stored. Valid until the next payload is read or added.</summary>
+    /// <summary>
+    /// The stored bytes of a message: its headers, if any, and its payload. Valid until the next payload is read or added.
+    /// </summary>
     /// <exception cref="IOException">It cannot be read from the disk.</exception>
     public ReadOnlySpan<byte> ReadPayload(int slot) => Payloads.Read(Messages.Read(slot), Messages.QueueOf(slot), Messages.OffsetOf(slot));
 
@@ -251,7 +256,7 @@ internal sealed class QueueState : IDisposable
         Queues.Remove(queue);
     }
 
-    /// <summary>Stores a copy of a message's payload, and frees its old place.</summary>
+    /// <summary>Moves a message's payload: stores <c>payload</c>, which is a copy of it, at a new place, and frees the old place.</summary>
     public void MovePayload(int slot, ReadOnlySpan<byte> payload)
     {
         ref var message = ref Messages[slot];

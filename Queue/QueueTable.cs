@@ -21,10 +21,10 @@ internal sealed class QueueTable
     /// </summary>
     public IReadOnlyList<LiveQueue> Retaining => _retaining;
 
-    /// <summary>The last number that was used. The first is 1.</summary>
+    /// <summary>The highest queue number that has been used or skipped; 0 if there is none. Numbers start at 1.</summary>
     public int LastNumber { get; private set; }
 
-    /// <summary>The number of queues that an account has created.</summary>
+    /// <summary>The number of existing queues that an account has created.</summary>
     public int CountOf(uint account)
     {
         var count = 0;
@@ -39,7 +39,7 @@ internal sealed class QueueTable
     /// <summary>Finds a queue that is in service, which means that it is not being moved to another Raft group.</summary>
     public LiveQueue? Find(QueueId id) => FindAny(id) is { IsServing: true } queue ? queue : null;
 
-    /// <summary>Why a queue is not in service.</summary>
+    /// <summary>Why a queue is not in service: it is unknown, or it is being moved.</summary>
     public QueueStatus WhyAbsent(QueueId id) => FindAny(id) is null ? QueueStatus.QueueUnknown : QueueStatus.QueueMoving;
 
     public LiveQueue? FindAny(QueueId id) =>
@@ -105,7 +105,7 @@ internal sealed class QueueTable
         _retaining.Remove(queue);
     }
 
-    /// <summary>Sets the last used number, while a snapshot is loaded.</summary>
+    /// <summary>Raises the last used number, when a snapshot is loaded or numbers are skipped.</summary>
     public void RestoreLastNumber(int number)
     {
         Invariant.Check(number >= LastNumber);

@@ -8,16 +8,20 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue;
 
 /// <summary>What a queue costs one replica, and how far its readers are behind.</summary>
-/// <param name="MemoryBytes">Its index, its dedupe keys, and its payloads in the cache. These are estimated from a sample.</param>
-/// <param name="DiskBytes">Its part of the stored state, without the log.</param>
-/// <param name="ReaderLag">The offsets that its slowest group of readers has not committed; 0 without readers.</param>
+/// <param name="MemoryBytes">
+/// The memory for the queue's index, its dedupe keys, and its payloads in the cache. It is estimated from a sample.
+/// </param>
+/// <param name="DiskBytes">The queue's part of the stored state, without the Raft log.</param>
+/// <param name="ReaderLag">
+/// How many offsets the committed position of the queue's slowest reader group is behind the end of the queue; 0 without readers.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long ReaderLag)
 {
     /// <summary>The maximum number of sampled messages, so that a queue of any size takes microseconds.</summary>
     private const ulong SamplesMax = 128;
 
-    /// <summary>The maximum number of reader groups whose lag is computed. Those with later names are left out.</summary>
+    /// <summary>The maximum number of reader groups whose lag is computed. Groups whose names sort later are left out.</summary>
     private const int ReadersMax = 256;
 
     /// <summary>

@@ -4,7 +4,7 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 
-/// <summary>A chunk of payloads on a disk, which any thread can verify while the queue state machine keeps running.</summary>
+/// <summary>A chunk of payloads on a disk, which any thread can verify while its <c>QueueMachine</c> keeps running.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StoredChunk
 {
@@ -15,7 +15,7 @@ public sealed class StoredChunk
     internal StoredChunk(Chunk chunk, IStoredBytes source, long position) =>
         (_chunk, Number, Bytes, _source, _position) = (chunk, chunk.Number, chunk.Used, source, position);
 
-    /// <summary>The chunk's number in the machine.</summary>
+    /// <summary>The chunk's number in this replica's <c>QueueMachine</c>.</summary>
     public int Number { get; }
 
     /// <summary>The chunk's length in bytes.</summary>
@@ -24,7 +24,10 @@ public sealed class StoredChunk
     /// <summary>Whether <see cref="Verify"/> could not read it.</summary>
     internal bool HasFailed { get; private set; }
 
-    /// <summary>Reads the chunk. Returns false if it should be passed to <see cref="PayloadRepair.Report"/>.</summary>
+    /// <summary>
+    /// Reads the chunk. Returns false if it cannot be read or has a payload that is marked as lost. It should then be passed to
+    /// <see cref="PayloadRepair.Report"/>.
+    /// </summary>
     /// <param name="buffer">Room for at least <see cref="Bytes"/>.</param>
     public bool Verify(Span<byte> buffer)
     {
@@ -41,7 +44,7 @@ public sealed class StoredChunk
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
-            // The chunk need not be damaged: the machine may have freed it in the meantime.
+            // The chunk need not be damaged: the QueueMachine may have freed it in the meantime.
             HasFailed = true;
             return false;
         }

@@ -10,7 +10,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
 
     /// <summary>
     /// Applies a command and adds its result to a reply. It skips a command that is unreadable, repeats an idempotency key, needs a newer
-    /// version, or finds the table of keys full. Exceptions of the machine pass through.
+    /// version of the machine, or has an idempotency key while the table of those keys is full. Exceptions of the machine pass through.
     /// </summary>
     public void Execute(in CommandTag tag, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
@@ -76,7 +76,8 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
             : _result.WrittenCount > MachineLimits.ReplyBytesMax ? MachineStatus.TooLarge
             : MachineStatus.Ok;
         var result = status == MachineStatus.Ok ? _result.WrittenSpan : default;
-        // The checksum leaves out the text of a rejection, so that another build of the application can word it differently.
+        // The checksum of results, which replicas compare, leaves out the text of a rejection, so that another build of the application can
+        // word it differently.
         effects.EndCommand(status, result);
         if (effects.Rejection is { } reason)
         {

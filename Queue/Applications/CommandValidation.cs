@@ -5,8 +5,9 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Queue.Applications;
 
 /// <summary>
-/// Decides once, before a request is proposed, whether its commands can be read and which version they need. If each replica decided for
-/// itself, an application build with a stricter serializer would turn acknowledged commands into rejections. Safe for concurrent use.
+/// Decides once, before a request is proposed, whether its commands can be read and which version of the state machine they need. If each
+/// replica decided for itself, an application build with a stricter serializer would turn acknowledged commands into rejections. Safe for
+/// concurrent use.
 /// </summary>
 /// <remarks>
 /// Node 1 runs a build that reads an unknown field leniently. It applies entry 10 and acknowledges it. Node 2 runs a build that throws on
@@ -42,7 +43,7 @@ internal static class CommandValidation
         entry.Advance(MachineRequest.Bytes);
         if (!CommandTag.IsWellFormed(header.Kind, items))
         {
-            // An entry without commands is answered as malformed.
+            // The entry gets no commands, so the replicas answer it as malformed when they apply it.
             return;
         }
 

@@ -6,15 +6,15 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Applications;
 
 /// <summary>
-/// Translates the queue state machine's command that sets the date into a log entry for the application's state machine, which needs the
-/// date too.
+/// Translates the command by which <c>QueueMachine</c> learns the date (the time on the members' system clocks) into a log entry for the
+/// application's state machine, which needs the date too.
 /// </summary>
 internal static class DateEntry
 {
     /// <summary>No command that sets the date is longer, so longer commands are not parsed.</summary>
     private const int CommandBytesMax = 256;
 
-    /// <summary>Returns the application's log entry for a command of the queue state machine; null if the command sets no date.</summary>
+    /// <summary>Returns the application's log entry for a command of <c>QueueMachine</c>; null if the command sets no date.</summary>
     public static byte[]? From(ReadOnlySpan<byte> command)
     {
         if (command.Length > CommandBytesMax)

@@ -91,12 +91,12 @@ internal sealed class IdempotencyTable
 
     private static long Cost(Result result) => KeyBytes + result.Reply.Length;
 
-    /// <param name="Key">The hash of the key.</param>
-    /// <param name="Alias">Its <see cref="CommandTag.Alias"/>.</param>
-    /// <param name="Command">The hash of its command.</param>
-    /// <param name="Expiry">When it is forgotten, in Unix milliseconds.</param>
+    /// <param name="Key">The hash of the idempotency key.</param>
+    /// <param name="Alias">A second hash of that key (<see cref="CommandTag.Alias"/>); 0 for none.</param>
+    /// <param name="Command">The hash of the command that first used the key.</param>
+    /// <param name="Expiry">When the result is forgotten, in Unix milliseconds.</param>
     /// <param name="Status">The status of the command.</param>
-    /// <param name="Reply">Its reply, or the reason of its rejection.</param>
+    /// <param name="Reply">The command's reply, or the reason for its rejection.</param>
     internal sealed record Result(UInt128 Key, UInt128 Alias, ulong Command, ulong Expiry, MachineStatus Status, byte[] Reply)
     {
         public bool HasAlias => Alias != UInt128.Zero;

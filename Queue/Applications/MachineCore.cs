@@ -34,7 +34,10 @@ public sealed class MachineCore
     /// </summary>
     private const byte SecondFormat = 2;
 
-    /// <summary>From cluster level 5 on, a snapshot has this byte and the offset of the date before its format byte.</summary>
+    /// <summary>
+    /// From cluster level 5 on, a snapshot has this byte before its format byte, followed by the milliseconds by which the replicated clock
+    /// is ahead of the date.
+    /// </summary>
     private const byte DatePrefix = 3;
 
     /// <summary>From cluster level 8 on, a snapshot starts with this byte. It stands for <see cref="RefusalPolicy.EndCall"/>.</summary>
@@ -71,7 +74,7 @@ public sealed class MachineCore
     /// <summary>What happens if OnTimer or OnVersion asks for an invalid effect, such as a timer without a name.</summary>
     private enum RefusalPolicy : byte
     {
-        /// <summary>The replica stops, as in earlier releases. This holds until the first entry that shows cluster level 8.</summary>
+        /// <summary>The replica stops. This holds until the first entry which shows that the cluster has reached level 8.</summary>
         StopMachine,
 
         /// <summary>Only that call ends, and its earlier effects stay.</summary>
@@ -81,10 +84,10 @@ public sealed class MachineCore
     /// <summary>The instance of the application's class.</summary>
     public IReplicatedMachine Machine => _machine;
 
-    /// <summary>The index of the last entry.</summary>
+    /// <summary>The log index of the last applied entry.</summary>
     public LogIndex Applied => _effects.Index;
 
-    /// <summary>The latest time of any entry, in Unix milliseconds.</summary>
+    /// <summary>The replicated clock: the latest time of any applied entry, in Unix milliseconds.</summary>
     public ulong Clock => _effects.Clock;
 
     /// <summary>
@@ -96,7 +99,8 @@ public sealed class MachineCore
     public ulong Commands => _effects.Commands;
 
     /// <summary>
-    /// The approximate memory of the machine's timers, published messages and stored replies. The application's state is not included.
+    /// The approximate bytes of memory for the machine's timers, published messages and stored replies. The application's state is not
+    /// included.
     /// </summary>
     public long BytesHeld => _effects.BytesHeld + _sessions.Bytes + _keys.Bytes;
 
@@ -108,16 +112,21 @@ public sealed class MachineCore
     /// <summary>The published messages that no <see cref="MachineRequestKind.Published"/> has confirmed, the oldest first.</summary>
     public IReadOnlyCollection<PublishedMessage> Unpublished => _effects.Messages;
 
-    /// <summary>The digest at the last <see cref="MachineRequestKind.Compare"/>; null if there is none. Not replicated.</summary>
+    /// <summary>
+    /// The digest (the hash of the state) at the last <see cref="MachineRequestKind.Compare"/>; null if there is none. Not replicated.
+    /// </summary>
     public (LogIndex Index, ulong Value)? LastDigest { get; private set; }
 
     /// <summary>How this replica differed from another one at their last comparison; empty if it did not. Not replicated.</summary>
     public string Mismatch => Divergence?.Finding ?? "";
 
-    /// <summary>The comparison of checksums; null until the first entry that only a cluster at level 4 or higher writes.</summary>
+    /// <summary>
+    /// Compares this replica's checksum and digest with those of the voters; null until the first entry that only a cluster at level 4 or
+    /// higher writes.
+    /// </summary>
     internal ReplicaComparison? Comparison { get; private set; }
 
-    /// <summary>Null while no difference is known. Not replicated.</summary>
+    /// <summary>How this replica differs from other replicas; null while no difference is known. Not replicated.</summary>
     internal Divergence? Divergence => Comparison is null ? _leaderMismatch : Comparison.Divergence;
 
     /// <inheritdoc cref="MachineEffects.Checksum"/>
@@ -134,7 +143,7 @@ public sealed class MachineCore
 
     /// <summary>Makes a replica from a snapshot.</summary>
     /// <exception cref="MachineStoppedException">
-    /// This build cannot load it, or the loaded state has another digest than the saved one.
+    /// This build cannot load the snapshot, or the loaded state has another digest than the saved one.
     /// </exception>
     public static MachineCore Load(MachineRegistration registration, Stream snapshot)
     {
@@ -155,10 +164,12 @@ public sealed class MachineCore
 
     /// <summary>Applies a committed entry. Timers whose time has come fire first.</summary>
     /// <param name="index">Its index, greater than that of the previous one.</param>
-    /// <param name="time">When the leader took it, in Unix milliseconds.</param>
+    /// <param name="time">When the leader received the request, in Unix milliseconds.</param>
     /// <param name="entry">A <see cref="MachineRequest"/> with its body.</param>
     /// <returns>The reply: a <see cref="MachineStatus"/> and a body that depends on the request. Valid until the next call.</returns>
-    /// <exception cref="MachineStoppedException">The machine has thrown, or this build does not support its current version.</exception>
+    /// <exception cref="MachineStoppedException">
+    /// The machine has thrown, or this build does not support the version of the machine that the Raft group runs.
+    /// </exception>
     public ReadOnlySpan<byte> Apply(LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
         Invariant.Check(index > Applied);
@@ -205,7 +216,7 @@ public sealed class MachineCore
     /// <returns>A <see cref="MachineStatus"/>, and the answer.</returns>
     public byte[] Query(ReadOnlySpan<byte> query) => Answer(query).ToArray();
 
-    /// <summary>Like <see cref="Query"/>. The result is valid until the next call of the core.</summary>
+    /// <summary>Like <see cref="Query"/>. The result is valid until the next call of this object.</summary>
     internal ReadOnlySpan<byte> Answer(ReadOnlySpan<byte> query) => _executor.Query(query);
 
     /// <summary>Captures the state for a snapshot.</summary>
@@ -221,7 +232,7 @@ public sealed class MachineCore
         return snapshot.Write;
     }
 
-    /// <summary>Computes a hash of the replicated state; null if the machine has no digest.</summary>
+    /// <summary>Computes a hash of the replicated state; null if the application's class computes no digest of its own state.</summary>
     public ulong? Digest() =>
         _machine.Digest() is { } own
             ? StateHash.Mix(
@@ -280,8 +291,12 @@ public sealed class MachineCore
 
     /// <summary>Reads a snapshot into a new replica.</summary>
     /// <param name="snapshot">The snapshot.</param>
-    /// <param name="digest">The digest of the saved state, for a format that does not have it.</param>
-    /// <param name="observed">Wraps the part of the snapshot that the machine reads.</param>
+    /// <param name="digest">
+    /// The digest that the application's state must have after the load. Used only if the snapshot contains no digest.
+    /// </param>
+    /// <param name="observed">
+    /// Wraps the stream from which the application's class loads its state, so that the caller can observe the reads.
+    /// </param>
     /// <inheritdoc cref="Load" path="/exception"/>
     internal void Restore(Stream snapshot, ulong? digest = null, Func<Stream, Stream>? observed = null)
     {
@@ -350,7 +365,9 @@ public sealed class MachineCore
         }
     }
 
-    /// <summary>Reads what precedes the application's state, and returns its digest if the snapshot has one.</summary>
+    /// <summary>
+    /// Reads what precedes the application's state, and returns the saved digest of the application's state if the snapshot has one.
+    /// </summary>
     private ulong? RestoreOwn(Stream snapshot)
     {
         using var input = new BinaryReader(snapshot, Encoding.UTF8, leaveOpen: true);
@@ -392,8 +409,8 @@ public sealed class MachineCore
     }
 
     /// <summary>
-    /// Starts the checksum at zero, unless it runs already. All replicas do so at the same entry: the first one that only a cluster at
-    /// level 4 or higher writes.
+    /// Starts the checksum of all results at zero, unless it has been started already. All replicas do so at the same entry: the first one
+    /// that only a cluster at level 4 or higher writes.
     /// </summary>
     private ReplicaComparison StartComparison()
     {

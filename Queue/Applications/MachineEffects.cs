@@ -12,7 +12,9 @@ namespace Wetware.Queue.Applications;
 /// </summary>
 internal sealed class MachineEffects : MachineContext
 {
-    /// <summary>Bytes that a waiting message costs besides its payload and its name.</summary>
+    /// <summary>
+    /// Bytes that a published message costs until it is passed on, besides its payload, its options and the name of its queue.
+    /// </summary>
     private const int MessageBytes = 64;
 
     /// <summary>Bytes that a timer costs besides the characters of its name.</summary>
@@ -74,22 +76,22 @@ internal sealed class MachineEffects : MachineContext
     /// <summary>The entries with a command that this build could not read; null if there are none. Not replicated.</summary>
     public UnreadableEntries? Unreadable { get; set; }
 
-    /// <summary>The latest time of any entry, in Unix milliseconds.</summary>
+    /// <summary>The replicated clock: the latest time of any applied entry, in Unix milliseconds.</summary>
     public ulong Clock { get; private set; }
 
-    /// <summary>The time of the first timer; 0 if there is none.</summary>
+    /// <summary>When the next timer is due on the replicated clock; 0 if there is none.</summary>
     public ulong NextDue => First.Due;
 
     public int TimerCount => _timers.Count;
 
-    /// <summary>The number of the next message.</summary>
+    /// <summary>The number that the next published message gets.</summary>
     public ulong NextMessage { get; private set; }
 
     public IReadOnlyCollection<PublishedMessage> Messages => _messages;
 
     public long BytesWaiting { get; private set; }
 
-    /// <summary>The approximate memory of the timers and the messages.</summary>
+    /// <summary>The approximate bytes of memory for the timers and the published messages.</summary>
     public long BytesHeld => _timerBytes + BytesWaiting;
 
     /// <summary>Why the current command is rejected; null if it is not.</summary>
@@ -164,7 +166,7 @@ internal sealed class MachineEffects : MachineContext
         Invariant.Check(_timers.Count == 0 ? _timerBytes == 0 : _timerBytes > 0);
         Invariant.Check(_messages.Count == 0 ? BytesWaiting == 0 : BytesWaiting > 0);
 
-        // A snapshot stores only the first number, so the messages must be numbered without gaps.
+        // A snapshot stores only the number of the oldest message, so the messages must be numbered without gaps.
         Invariant.Check(!_messages.TryPeek(out var first) || NextMessage - first.Number == (ulong)_messages.Count);
     }
 
@@ -325,8 +327,8 @@ internal sealed class MachineEffects : MachineContext
     }
 
     /// <summary>
-    /// Records why an effect is refused, and returns the exception to throw. The rule goes into a replicated reply, so it must be our own
-    /// text and not the message of a .NET exception.
+    /// Records why an effect is refused, and returns the exception to throw. The text of the broken rule goes into a replicated reply, so
+    /// it must be our own text and not the message of a .NET exception.
     /// </summary>
     private ArgumentException Refuse(ArgumentException thrown, string rule)
     {

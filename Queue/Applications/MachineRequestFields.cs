@@ -24,10 +24,10 @@ internal static class MachineRequestFields
     /// <summary>In a request for a session: the random number that makes the session's id hard to guess.</summary>
     public static ulong Secret(this in MachineRequest request) => request.Number;
 
-    /// <summary>In a confirmation of published messages: the number of the first one that has not been passed on.</summary>
+    /// <summary>In a confirmation of published messages: the number of the first one that has not been passed on to its queue.</summary>
     public static ulong FirstUnpublished(this in MachineRequest request) => request.Number;
 
-    /// <summary>In a comparison or a report: the entry at which the sender took its digest.</summary>
+    /// <summary>In a comparison or a report: the entry at which the sender took its digest (the hash of its state).</summary>
     public static LogIndex ComparedIndex(this in MachineRequest request) => new(request.Session);
 
     /// <summary>In a comparison: the proposer's digest.</summary>

@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Wetware.Queue.Applications;
 
 /// <summary>A message that a state machine has published, and that may not have been passed on to its queue yet.</summary>
-/// <param name="Number">Counts the messages of the machine from 0.</param>
+/// <param name="Number">Its sequence number among all messages that the machine has published, counted from 0.</param>
 /// <param name="Queue">The name of its queue.</param>
 /// <param name="Payload">Its bytes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -27,16 +27,16 @@ internal sealed class ReplicaComparison
     private ulong _voters;
     private Divergence? _dispute;
 
-    /// <summary>The latest checkpoint; zero if there was none.</summary>
+    /// <summary>The log index of the latest checkpoint; zero if there was none.</summary>
     public LogIndex Checkpoint { get; private set; }
 
     /// <summary>The latest checkpoint at which a majority has agreed, or all voters have reported.</summary>
     public LogIndex Decided { get; private set; }
 
-    /// <summary>The checksum at <see cref="Checkpoint"/>.</summary>
+    /// <summary>This replica's checksum at <see cref="Checkpoint"/>.</summary>
     public ulong Checksum => _own.Checksum;
 
-    /// <summary>Null while no difference is known.</summary>
+    /// <summary>How this replica differs from other replicas; null while no difference is known.</summary>
     public Divergence? Divergence { get; private set; }
 
     /// <summary>Whether an operator has accepted <see cref="Divergence"/>, so that the next decided checkpoint replaces it.</summary>
@@ -48,8 +48,8 @@ internal sealed class ReplicaComparison
     public bool MayReport => IsAccepted || Divergence is not { IsOutvoted: true };
 
     /// <summary>
-    /// Marks the divergence as accepted, when the checksum restarts. The divergence is still reported until the next checkpoint is decided,
-    /// because the digests may still differ.
+    /// Marks the divergence as accepted, when an operator's entry restarts the checksums. The divergence stays set until the next
+    /// checkpoint is decided, because the digests may still differ.
     /// </summary>
     public void Accept()
     {

@@ -7,7 +7,7 @@ namespace Wetware.Queue.Applications;
 /// The log entries with a command that this build of the application has rejected as unreadable, although another build may have applied
 /// it.
 /// </summary>
-/// <param name="First">The first of them, at most <see cref="ListedMax"/>.</param>
+/// <param name="First">The indexes of the earliest such entries, at most <see cref="ListedMax"/> of them.</param>
 /// <param name="Last">The last one.</param>
 /// <param name="Count">Their total number.</param>
 internal sealed record UnreadableEntries(ImmutableList<LogIndex> First, LogIndex Last, long Count)

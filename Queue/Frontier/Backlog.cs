@@ -8,8 +8,9 @@ namespace Wetware.Queue.Frontier;
 
 /// <summary>
 /// The dedupe keys and the waiting messages of a packed queue: one that stores many small messages together in blocks. With lanes
-/// (sub-queues with their own rate limits), a message gets its own slot and offset only when it is about to be leased. Without lanes,
-/// messages can only be scanned. Invariant: no list is empty, and <see cref="Count"/> is the sum of their lengths.
+/// (sub-queues with their own rate limits), a message gets its own offset and its own slot in the message store only when it is about to be
+/// leased. Without lanes, messages cannot be leased, and are only read by scans. Invariant: no list is empty, and <see cref="Count"/> is
+/// the sum of their lengths.
 /// </summary>
 internal sealed class Backlog(ReplicatedBlockStore blocks)
 {
@@ -29,7 +30,7 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
 
     public ulong Count { get; private set; }
 
-    /// <summary>Bytes of the payloads.</summary>
+    /// <summary>The total bytes of the waiting messages' payloads.</summary>
     public ulong Bytes { get; set; }
 
     /// <summary>The number of dedupe keys ever accepted, including those that a purge has removed.</summary>
@@ -70,7 +71,7 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
     }
 
     /// <summary>Removes a lane's next message: the oldest of those with the highest priority. The lane must not be empty.</summary>
-    /// <exception cref="IOException">It cannot be read from the disk.</exception>
+    /// <exception cref="IOException">The message cannot be read from the disk.</exception>
     public NewMessage Take(int lane)
     {
         var number = (lane * Priorities) + QueueLimits.PriorityMax;
@@ -93,7 +94,9 @@ internal sealed class Backlog(ReplicatedBlockStore blocks)
         };
     }
 
-    /// <summary>Copies messages of a queue without lanes. The first one is returned whatever its size.</summary>
+    /// <summary>
+    /// Copies messages of a queue without lanes, from position <c>index</c> in the backlog on. The first one is returned whatever its size.
+    /// </summary>
     /// <exception cref="IOException">They cannot be read from the disk.</exception>
     public List<byte[]> Scan(ulong index, int countMax, int bytesMax)
     {

@@ -4,8 +4,9 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// The keys by which a queue detects duplicates. If it remembers them for a time only, they are in two sets: when the time has passed, the
-/// older set is forgotten, and the newer one takes its place. So each key is known for at least this time, and at most for twice as long.
+/// The keys by which a queue detects duplicates. If the queue remembers them only for a limited time (the window), they are in two sets:
+/// after each window, the older set is forgotten, and the newer one takes its place. So each key is known for at least one window, and at
+/// most for twice as long.
 /// </summary>
 /// <param name="milliseconds">How long a key is remembered; 0 for no limit.</param>
 /// <param name="store">Stores the keys.</param>
@@ -34,7 +35,7 @@ internal sealed class DedupeWindow(ulong milliseconds, IBlockStore store)
     public void Add(UInt128 key) => New.Add(key);
 
     /// <summary>Forgets the keys whose time has passed.</summary>
-    /// <returns>Whether there was anything to do.</returns>
+    /// <returns>Whether a window had passed, so that the sets were rotated.</returns>
     public bool Forget(ulong clock, KeySetReclaimer reclaimer)
     {
         if (Milliseconds == 0 || clock - Since < Milliseconds)

@@ -2,7 +2,7 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Frontier;
 
-/// <summary>A copy of a set of keys that any thread can read until it is released.</summary>
+/// <summary>A copy of a set of dedupe keys, which any thread can read until it is released.</summary>
 /// <param name="keys">The keys.</param>
 internal sealed class FrozenKeys(KeySet keys)
 {

@@ -7,7 +7,7 @@ namespace Wetware.Queue.Frontier;
 /// <summary>
 /// A Bloom filter for each bucket of a <see cref="KeySet"/>, with all bits of a key in one word (Putze, Sanders and Singler, 2007). With
 /// it, a search for a new key rarely reads the disk, or the bucket's tags (16 bits of each key, in memory). Not replicated.
-/// Invariant: it has no false negatives.
+/// Invariant: the filter has no false negatives.
 /// </summary>
 internal sealed class KeyFilter
 {

@@ -6,9 +6,10 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Frontier;
 
 /// <summary>
-/// An exact set of keys on disk, by linear hashing (Litwin, 1980): one bucket after another is split, so their average size stays the same.
-/// At any size, looking up a known key takes about one disk read, and looking up a new key rarely takes any. Each key is stored as the
-/// first 128 bits of its SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each bucket.
+/// An exact set of dedupe keys on disk, by linear hashing (Litwin, 1980): one bucket after another is split, so their average size stays
+/// the same. At any size, looking up a known key takes about one disk read, and looking up a new key rarely takes any. Each key is stored
+/// as the first 128 bits of its SHA-256, for which no collision can be constructed. Invariant: equal sets have the same keys in each
+/// bucket.
 /// </summary>
 /// <param name="store">Stores the keys.</param>
 /// <param name="recentMax">The number of recent lookups whose results are cached, a power of two.</param>
@@ -120,7 +121,10 @@ internal sealed class KeySet(IBlockStore store, int recentMax)
     /// </summary>
     public void Free(int bucket) => Own(bucket).Clear(Cells, store);
 
-    /// <summary>Returns a copy that can be read until <see cref="Release"/>. It can lack empty buckets.</summary>
+    /// <summary>
+    /// Returns a copy that can be read until <see cref="Release"/>. Its array can be shorter than the number of buckets; the missing
+    /// buckets are empty.
+    /// </summary>
     public (PagedArray<KeyBucket> Buckets, SlabAllocator Cells) Freeze() => (_buckets.Freeze(), Cells.Freeze());
 
     public void Release()

@@ -9,8 +9,8 @@ namespace Wetware.Queue.Frontier;
 internal struct LaneRecord
 {
     /// <summary>
-    /// The index in <see cref="Counts"/> of the number of held messages: those at the end of the backlog that wait for the crawl's next
-    /// round.
+    /// The index in <see cref="Counts"/> of the number of held messages: the lane's last packed messages, which wait for the crawl's next
+    /// round. That round begins when only held messages are left in the queue.
     /// </summary>
     public const int Held = QueueLimits.LaneCounters - 1;
 
@@ -21,7 +21,7 @@ internal struct LaneRecord
     public byte[] Label;
     public ulong Accepted;
 
-    /// <summary>The earliest time of the next lease.</summary>
+    /// <summary>The earliest time of the lane's next lease, in milliseconds on the replicated clock.</summary>
     public ulong RestsUntil;
 
     /// <summary>The sequence number of the lane's last lease, counted over the whole queue; 0 if it had none.</summary>

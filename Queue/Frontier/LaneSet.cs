@@ -13,12 +13,12 @@ namespace Wetware.Queue.Frontier;
 /// </summary>
 /// <param name="options">The options of the lanes.</param>
 /// <param name="messages">All messages.</param>
-/// <param name="sets">The lanes of all queues, including these.</param>
+/// <param name="sets">The lane sets of all queues, including this one.</param>
 internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<LaneSet> sets)
 {
     /// <summary>
-    /// The step between the order numbers of ready messages. A ready message stores the number of its lane in the remainder, which takes no
-    /// extra memory. Leased and delayed messages store it as their group.
+    /// The step between the order numbers that sort ready messages. The order number of a ready message, modulo this step, is the number of
+    /// its lane. That takes no extra memory. Leased and delayed messages store the lane's number as their group.
     /// </summary>
     public const ulong OrderStep = 1 << 20;
 
@@ -76,10 +76,12 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     /// <summary>Whether the lane that is served next has no leased message.</summary>
     public bool HasIdle => Next?.Leased == 0;
 
-    /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
+    /// <summary>The slot (the number in the message store) of the message that is leased next; 0 if there is none.</summary>
     public int First => Next?.Line.First ?? 0;
 
-    /// <summary>When the next lane with a message ends its rest, or enters the new round; 0 if there is none.</summary>
+    /// <summary>
+    /// When the next lane with a message ends its rest; 0 if there is none. While held messages are being released, it is the current time.
+    /// </summary>
     public ulong NextDue => IsReleasing ? _clock : _resting.Min?.Record.RestsUntil ?? 0;
 
     /// <summary>
@@ -122,8 +124,8 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
             : All.Count < QueueLimits.LanesMax;
 
     /// <summary>
-    /// Counts a new message in the lane of its group, and creates that lane if necessary. At the limit of lanes, messages without keys
-    /// share one overflow lane.
+    /// Counts a new message in the lane of its group, and creates that lane if necessary. Once the queue has the maximum number of lanes, a
+    /// message without a dedupe key whose group has no lane goes to one shared overflow lane.
     /// </summary>
     /// <returns>The number of its lane.</returns>
     public ulong Enter(ulong group, bool hasKey, ReadOnlySpan<byte> key, bool isHeld)
@@ -196,7 +198,9 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
         return lane.Number;
     }
 
-    /// <summary>Resets the lanes' counts of packed messages (the backlog). The queue must have no unpacked messages.</summary>
+    /// <summary>
+    /// Resets the lanes' counts of packed messages (the backlog). All remaining messages of the queue must be packed ones.
+    /// </summary>
     public void DropPacked()
     {
         _due.Clear();

@@ -32,7 +32,10 @@ internal struct PackedList
         return payload;
     }
 
-    /// <summary>Appends a payload. Blocks grow with the list, so that its tail and the index of its blocks take similar memory.</summary>
+    /// <summary>
+    /// Appends a payload. The longer the list, the larger each new block, so that the tail and the index of the blocks take similar amounts
+    /// of memory.
+    /// </summary>
     /// <param name="payload">The payload.</param>
     /// <param name="cells">Stores the tail.</param>
     /// <param name="store">Stores the blocks.</param>

@@ -7,8 +7,8 @@ namespace Wetware.Queue.Frontier;
 
 /// <summary>
 /// The blocks of a packed queue, which stores many small messages together. A block never changes. Each is stored like a message, under the
-/// negative number of the queue. So files, compaction, digests, snapshots and repair treat it like any payload. Invariant: all replicas
-/// have the same blocks with the same numbers.
+/// negated number of the queue. So files, compaction, digests, snapshots and repair treat it like any payload. Invariant: all replicas have
+/// the same blocks with the same numbers.
 /// </summary>
 internal sealed class ReplicatedBlockStore(int queue, MessageStore messages, PayloadStore payloads, BlockCodec? codec) : IBlockStore
 {
@@ -43,7 +43,7 @@ internal sealed class ReplicatedBlockStore(int queue, MessageStore messages, Pay
         Count++;
     }
 
-    /// <summary>The bytes of a block; 0 if there is none with this number.</summary>
+    /// <summary>The stored length of a block in bytes; 0 if there is none with this number.</summary>
     public int LengthOf(uint number) => Index.Find(number) is not 0 and var slot ? messages.Read(slot).Payload.Length : 0;
 
     public ReadOnlySpan<byte> Read(uint number) => payloads.ReadAlone(messages.Read(SlotOf(number)), -queue, number);

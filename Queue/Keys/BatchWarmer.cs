@@ -4,9 +4,9 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// Loads what the searches of a transaction will need into the processor's cache. A search of a large tree misses that cache about six
-/// times, and each read waits for the one before. Here all keys take each step together, in a loop so short that their reads overlap
-/// (group prefetching). It changes nothing, and reads no disk.
+/// Loads the parts of the key tree that a transaction's key lookups will need into the processor's cache. A search of a large tree misses
+/// that cache about six times, and each read waits for the one before. Here all keys take each step together, in a loop so short that their
+/// reads overlap (group prefetching). It changes nothing, and reads no disk.
 /// </summary>
 internal sealed class BatchWarmer(LeafIndex index, LeafCache leaves)
 {
@@ -25,7 +25,8 @@ internal sealed class BatchWarmer(LeafIndex index, LeafCache leaves)
     public long Checksum { get; private set; }
 
     /// <summary>
-    /// Prefetches for the leading key operations of a transaction. Afterwards, the caller must reset the read limit of their message.
+    /// Prefetches for the leading key operations of a transaction. Afterwards, the caller must reset the read limit of the Cap'n Proto
+    /// message that contains the operations.
     /// </summary>
     public void Warm(StructListReader<Wire.Operation.Reader> operations)
     {

@@ -5,9 +5,10 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The recent changes of keys, for watchers that continue after a break. Each replica has its own: it is not replicated state, and starts
-/// empty after a restart. The oldest changes are forgotten beyond <see cref="PayloadOptions.HistoryBytes"/>.
-/// Invariant: revisions are ascending, and all changes after <see cref="Forgotten"/> are present.
+/// The recent changes of keys, from which a watcher continues at the revision that it has reached. Each replica has its own: it is not
+/// replicated state, and starts empty after a restart. The oldest changes are forgotten when the log exceeds
+/// <see cref="PayloadOptions.HistoryBytes"/>. Invariant: revisions are ascending, and all changes after <see cref="Forgotten"/> are
+/// present.
 /// </summary>
 internal sealed class ChangeLog(PayloadOptions options)
 {
@@ -34,7 +35,9 @@ internal sealed class ChangeLog(PayloadOptions options)
     /// <summary>Whether <c>count</c> changes with <c>bytes</c> bytes in total fit into the history together.</summary>
     public bool CanHold(int count, long bytes) => bytes + ((long)count * OverheadBytes) <= options.HistoryBytes;
 
-    /// <summary>Forgets old changes if this machine's share of the memory has shrunk.</summary>
+    /// <summary>
+    /// Forgets old changes if the memory limit of this log has shrunk. It shrinks when more Raft groups share the node's memory.
+    /// </summary>
     public void Trim() => Shrink();
 
     /// <summary>Forgets all changes up to a revision.</summary>

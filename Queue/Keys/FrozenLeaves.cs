@@ -6,12 +6,14 @@ namespace Wetware.Queue.Keys;
 /// <summary>A frozen copy of the key tree's leaves, which one thread at a time can read until it is released.</summary>
 /// <param name="leaves">The leaves by their numbers.</param>
 /// <param name="cells">Stores the leaves' deltas: changes that are not in their blocks on disk yet.</param>
-/// <param name="version">See <see cref="LeafCache.EndVersion"/>.</param>
+/// <param name="version">
+/// The result of <see cref="LeafCache.EndVersion"/> at the freeze. A leaf that changes later gets a higher version.
+/// </param>
 internal sealed class FrozenLeaves(PagedArray<KeyLeaf> leaves, SlabAllocator cells, int version)
 {
     private byte[]? _content;
 
-    /// <summary>The leaves that have keys, in their order.</summary>
+    /// <summary>The numbers of the leaves that have keys, in key order.</summary>
     public int[] Numbers => field ??= Sort();
 
     public int Version => version;

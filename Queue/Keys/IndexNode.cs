@@ -7,10 +7,10 @@ using Wetware.Core;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// An inner node of the B+ tree over the leaves. Each branch is a leaf or a lower node, and starts at the first key of its first leaf. The
-/// node stores the common prefix of these keys, and the next eight bytes of each (its head), so a search rarely looks at a leaf. Branch 0
-/// takes all keys before branch 1. Invariant: the keys of the other branches start with the prefix, and unused heads are the largest
-/// number.
+/// An inner node of the B+ tree over the leaves that store the keys. Each branch is a leaf or a lower node, and starts at the first key of
+/// its first leaf. The node stores the common prefix of these keys, and the next eight bytes of each (its head), so a search rarely looks
+/// at a leaf. Branch 0 takes all keys before branch 1. Invariant: the keys of the other branches start with the prefix, and unused heads
+/// are <c>long.MaxValue</c>.
 /// </summary>
 internal sealed class IndexNode
 {
@@ -79,7 +79,7 @@ internal sealed class IndexNode
         return low - 1;
     }
 
-    /// <summary>Reads each cache line that a search needs.</summary>
+    /// <summary>Loads each cache line that a search needs into the processor's cache. The result has no meaning.</summary>
     public long Touch()
     {
         long sum = Count + _prefix[0];

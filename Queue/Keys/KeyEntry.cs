@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Queue.Keys;
 
-/// <summary>A key in its leaf, or none. Valid until the next key is searched or changed.</summary>
+/// <summary>
+/// A view of one key and its record in a leaf of the key tree, or an empty view if there is no such key. Valid until the next key is
+/// searched or changed.
+/// </summary>
 /// <param name="bytes">The rest of the leaf from this key's record on; empty for none.</param>
 internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
 {
@@ -29,7 +32,7 @@ internal readonly ref struct KeyEntry(ReadOnlySpan<byte> bytes)
     /// <summary>The value if it is stored inline in the leaf; empty for a large value, which is stored elsewhere.</summary>
     public ReadOnlySpan<byte> Small => _bytes.Slice(RecordBytes + Record.KeyLength, Record.SmallLength);
 
-    /// <summary>The entry's bytes in the leaf.</summary>
+    /// <summary>The number of bytes that the entry takes in the leaf.</summary>
     public int Length => RecordBytes + Record.KeyLength + Record.SmallLength;
 
     /// <summary>The bytes that count towards quotas; 0 if there is no key.</summary>

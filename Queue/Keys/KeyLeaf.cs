@@ -43,7 +43,7 @@ internal struct KeyLeaf
     /// <summary>The leaf's node in the <see cref="LeafIndex"/>.</summary>
     public IndexNode Parent;
 
-    /// <summary>The numbers of its neighbours; 0 at the ends.</summary>
+    /// <summary>This field and the next hold the numbers of the neighbouring leaves in key order; 0 at the ends.</summary>
     public int Previous;
     public int Next;
 
@@ -55,6 +55,6 @@ internal struct KeyLeaf
     /// </summary>
     public int Version;
 
-    /// <summary>The leaf's handle in the list of the <see cref="LeafCache"/>; 0 without <see cref="Bytes"/>.</summary>
+    /// <summary>The leaf's handle in the LRU list of the <see cref="LeafCache"/>; 0 without <see cref="Bytes"/>.</summary>
     public int LruHandle;
 }

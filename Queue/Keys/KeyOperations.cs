@@ -4,8 +4,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The operations of transactions on keys. Like those on queues, they are checked first and performed in a second pass. A check removes its
-/// key if that has expired.
+/// The operations of transactions on keys. Like those on queues, they are checked first and performed in a second pass. Checking an
+/// operation removes the key that it names, if that key has expired.
 /// </summary>
 /// <param name="state">The state.</param>
 /// <param name="share">The limits on the keys of one account.</param>
@@ -14,7 +14,7 @@ internal sealed class KeyOperations(QueueState state, KeyLimits share)
     private int _added;
     private uint _account;
 
-    /// <summary>The bytes that the checked operations add to the leaves.</summary>
+    /// <summary>The bytes that the checked operations add to the leaves of the key tree: names and small values.</summary>
     public long BytesAdded { get; private set; }
 
     /// <summary>The bytes of large values that the checked operations add to the payload store.</summary>

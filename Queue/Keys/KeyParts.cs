@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The parts (separate files) in which the last snapshot has stored keys, so that the next one can refer to them. Commands never look here:
-/// a snapshot finds the outdated parts by the versions of their leaves. Between <see cref="Freeze"/> and <see cref="Release"/>, this object
-/// belongs to the thread that writes the snapshot. Not replicated.
+/// The parts (separate files) in which the last snapshot has stored keys, so that the next one can refer to them. Commands do not update
+/// this list: a snapshot finds the outdated parts by the versions of the key tree's leaves that they cover. Between <see cref="Freeze"/>
+/// and <see cref="Release"/>, this object belongs to the thread that writes the snapshot. Not replicated.
 /// </summary>
 /// <param name="options">Decides from which size on a state has parts, and how large they are.</param>
 internal sealed class KeyParts(PayloadOptions options) : IDisposable
@@ -17,7 +17,7 @@ internal sealed class KeyParts(PayloadOptions options) : IDisposable
 
     public IReadOnlyList<KeyPart> All => _parts;
 
-    /// <summary>The highest version of a leaf that has not changed since the last snapshot or load.</summary>
+    /// <summary>A leaf whose version is at most this one has not changed since the last snapshot or load.</summary>
     public int CleanVersion { get; set; }
 
     /// <summary>The number of leaf bytes at which a part is full.</summary>
@@ -61,7 +61,7 @@ internal sealed class KeyParts(PayloadOptions options) : IDisposable
         });
 
     /// <summary>Hands this object to the writer of a snapshot.</summary>
-    /// <param name="stateBytes">Bytes of the keys and the payloads.</param>
+    /// <param name="stateBytes">The total bytes of the state's keys and payloads, which decide whether the snapshot has parts.</param>
     public KeyParts Freeze(long stateBytes)
     {
         Invariant.Check(!_isFrozen);

@@ -9,8 +9,8 @@ namespace Wetware.Queue.Keys;
 internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder answer)
 {
     /// <summary>
-    /// The maximum number of keys that a query examines, returned or not, which bounds its time. It leaves room in the answer for the
-    /// remaining changes of the last revision.
+    /// The maximum number of keys that a query examines, returned or not, which bounds its time. It is below the limit for an answer,
+    /// because an answer with changes must also include the remaining changes of its last revision.
     /// </summary>
     private const int PassedMax = QueueLimits.KeyAnswerCountMax - QueueLimits.OperationsMax;
 
@@ -158,7 +158,8 @@ internal readonly ref struct KeyQueries(QueueState state, Wire.Answer.Builder an
     }
 
     /// <summary>
-    /// The first key from <c>entry</c> on that belongs in the listing. A listing has either only reserved keys or only others.
+    /// The first key from <c>entry</c> on that belongs in the listing. A listing has either only reserved keys, which nodes use internally,
+    /// or only others.
     /// </summary>
     private KeyEntry Listed(KeyEntry entry, Wire.Query.List.Reader query)
     {

@@ -4,7 +4,7 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Keys;
 
-/// <summary>What a leaf stores in front of a key and its small value.</summary>
+/// <summary>What a leaf of the key tree stores in front of a key and its small (inline) value.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal struct KeyRecord
 {
@@ -22,7 +22,7 @@ internal struct KeyRecord
     /// <summary>When the key is deleted, in Unix milliseconds; 0 for never.</summary>
     public ulong Expires;
 
-    /// <summary>Who created the key; 0 for the cluster itself.</summary>
+    /// <summary>The account that created the key; 0 for the cluster itself.</summary>
     public uint Account;
 
     private uint _lengths;

@@ -7,12 +7,12 @@ namespace Wetware.Queue.Keys;
 
 /// <summary>
 /// The keys with their values. A command that changes keys gets the next revision. A key that expires gets a revision of its own. Methods
-/// with keys can throw an <see cref="IOException"/> if the disk fails. Invariant: <see cref="HashSum"/> is the sum of the hashes of all
-/// keys.
+/// that read or change keys can throw an <see cref="IOException"/> if the disk fails. Invariant: <see cref="HashSum"/> is the sum of the
+/// hashes of all keys.
 /// </summary>
 /// <param name="leaves">Stores the keys and the small values.</param>
 /// <param name="large">Stores the other values.</param>
-/// <param name="changes">Records their changes.</param>
+/// <param name="changes">Records the changes of keys for watchers.</param>
 internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog changes)
 {
     /// <summary>Bytes of memory that a large value takes while it is on disk.</summary>
@@ -22,7 +22,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     private readonly Dictionary<uint, (int Count, long Bytes)> _byAccount = [];
     private bool _isChanging;
 
-    /// <summary>The recent changes of this replica.</summary>
+    /// <summary>The recent changes of keys that this replica remembers.</summary>
     public ChangeLog Changes { get; } = changes;
 
     public TicketIndex Tickets => field ??= new(this);
@@ -45,13 +45,13 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
 
     public long BytesHeld => BytesNeeded + leaves.BytesHeld + Changes.BytesHeld;
 
-    /// <summary>About how many bytes of memory the keys need, beside the cache.</summary>
+    /// <summary>About how many bytes of memory the keys need, besides the cache of leaves.</summary>
     public long BytesNeeded => leaves.BytesNeeded + (large.Count * LargeOverheadBytes);
 
     /// <inheritdoc cref="KeyTree.NextDue"/>
     public ulong NextDue => _tree.NextDue;
 
-    /// <summary>The number of keys that an account has created.</summary>
+    /// <summary>The number of existing keys that an account has created.</summary>
     public int CountOf(uint account) => _byAccount.GetValueOrDefault(account).Count;
 
     /// <summary>The bytes of an account's keys and their small values.</summary>
@@ -59,7 +59,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
 
     /// <summary>
     /// The bytes that count towards quotas (<see cref="KeyEntry.Cost"/>) for one key, or for all keys that match a pattern such as
-    /// "jobs/*". Reserved keys count as 0, unless the pattern names idempotency keys.
+    /// "jobs/*". Reserved keys, which nodes use internally, count as 0, unless the pattern starts with the prefix of idempotency keys.
     /// </summary>
     public long CostOf(ReadOnlySpan<byte> pattern) =>
         pattern.StartsWith(QueueLimits.ReservedNames) && !pattern.StartsWith(QueueLimits.IdempotencyKeys) ? 0
@@ -93,7 +93,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     /// <summary>The value of a key. Valid as long as its entry, and until the next value or payload is read.</summary>
     public ReadOnlySpan<byte> ValueOf(KeyEntry entry) => entry.Record.Large.Length > 0 ? large.Read(entry.Record) : entry.Small;
 
-    /// <summary>Stores a copy of a large value, and frees its old place.</summary>
+    /// <summary>Moves a key's large value: stores <c>value</c>, which is a copy of it, at a new place, and frees the old place.</summary>
     public void Move(KeyEntry entry, ReadOnlySpan<byte> value)
     {
         var (record, key) = (entry.Record, entry.Key.ToArray());
@@ -102,8 +102,10 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         Invariant.Check(Find(key).Exists && _tree.Put(key, record with { Large = place }, []));
     }
 
-    /// <summary>Replaces a value by a large one that is marked as lost, so that reads fail. The key keeps its revision.</summary>
-    /// <returns>The place to mark.</returns>
+    /// <summary>
+    /// Replaces a key's value by a large placeholder whose hash does not match, so that reads fail. The key keeps its revision.
+    /// </summary>
+    /// <returns>The location of the placeholder, which the caller must mark as lost.</returns>
     public PayloadLocation Condemn(ReadOnlySpan<byte> key)
     {
         var entry = Find(key);
@@ -118,8 +120,8 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     /// <summary>Sets the value of a key.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="expires">When the key is deleted; 0 for never.</param>
-    /// <param name="account">Who creates the key, if it does not exist.</param>
+    /// <param name="expires">When the key is deleted, in milliseconds on the replicated clock; 0 for never.</param>
+    /// <param name="account">The account that is charged for the key if it is new. An existing key keeps its account.</param>
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong expires, uint account)
     {
         BeginChange();
@@ -199,7 +201,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         }
     }
 
-    /// <summary>Must be called at the end of each command.</summary>
+    /// <summary>Ends the current revision, so that the next change gets a new one. Must be called at the end of each command.</summary>
     public void EndChange() => _isChanging = false;
 
     /// <inheritdoc cref="KeyTree.StartLeaf"/>
@@ -218,7 +220,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
         return true;
     }
 
-    /// <summary>Adds a key from a snapshot, whose large value stays there.</summary>
+    /// <summary>Adds a key from a snapshot, without copying its large value, which stays where the snapshot has stored it.</summary>
     /// <returns>False if the table contains the key or its value already.</returns>
     public bool Restore(ReadOnlySpan<byte> key, in KeyRecord saved) => !Find(key).Exists && Add(key, saved, []);
 
@@ -237,7 +239,7 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
 
     /// <summary>
     /// Removes all expired keys, leaf by leaf. Removing them in expiry order could cost, for each key, a read and a write of a leaf on
-    /// disk. Watchers still get the deletions in that order, unless there are too many for the history.
+    /// disk. Watchers still get the deletions in that order, unless there are too many for the change log.
     /// </summary>
     private void ExpireByLeaves(ulong clock)
     {

@@ -7,7 +7,8 @@ namespace Wetware.Queue.Keys;
 /// <summary>
 /// The keys in the order of their bytes: a search tree in memory over leaves that can be on disk. The division into leaves is not
 /// replicated state. Each method can throw an <see cref="IOException"/> if a leaf cannot be read. Spans passed in must not point into a
-/// leaf. Invariant: the ranges of the leaves cover all possible keys, and each large value has the leaf of its key as its owner.
+/// leaf. A large value is stored outside the leaves, in a chunk of payloads. Invariant: the ranges of the leaves cover all possible keys,
+/// and each large value has the leaf of its key as its owner.
 /// </summary>
 internal sealed class KeyTree
 {
@@ -70,7 +71,7 @@ internal sealed class KeyTree
         }
     }
 
-    /// <summary>Prefetches the next leaves with expired keys, up to the given number.</summary>
+    /// <summary>Prefetches at most <c>left</c> leaves that have expired keys, the earliest expiry first.</summary>
     public void PrefetchDue(ulong clock, int left)
     {
         if (!Times.HasPassed(NextDue, clock))

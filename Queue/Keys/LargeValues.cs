@@ -5,8 +5,8 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The values of keys that are stored like payloads, and so can be on disk. A value's record has the key's revision in place of a message
-/// offset. Invariant: each stored value has one entry in the table of owners.
+/// The values that are too large for a leaf of the key tree. They are stored like the payloads of messages, and so can be on disk. A
+/// value's record has the key's revision in place of a message offset. Invariant: each stored value has one entry in the table of owners.
 /// </summary>
 internal sealed class LargeValues(PayloadStore payloads)
 {
@@ -21,8 +21,8 @@ internal sealed class LargeValues(PayloadStore payloads)
     public int Count => _owners.Count;
 
     /// <summary>
-    /// Whether a value is stored here instead of in its leaf. Values of reserved keys never are, so each snapshot has a copy of them, and
-    /// no damaged payload file can lose them.
+    /// Whether a value is stored here instead of in its leaf. Values of reserved keys, which nodes use internally, always stay in their
+    /// leaves, so each snapshot has a copy of them, and no damaged payload file can lose them.
     /// </summary>
     public static bool Takes(ReadOnlySpan<byte> key, int length) =>
         length > QueueLimits.SmallValueBytesMax && !key.StartsWith(QueueLimits.ReservedNames);

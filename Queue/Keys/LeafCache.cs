@@ -5,10 +5,11 @@ namespace Wetware.Queue.Keys;
 
 /// <summary>
 /// A write-back cache of the leaves of the <see cref="KeyTree"/>, by their numbers, which start at 1. A leaf that is on disk collects its
-/// changes as deltas, so that one write serves several. Invariant: a leaf is in the LRU list if and only if its content is in memory.
+/// changes in memory as deltas, so that one write serves several. Invariant: a leaf is in the LRU list if and only if its content is in
+/// memory.
 /// </summary>
 /// <param name="cold">Stores the evicted leaves.</param>
-/// <param name="leafBytes">The usual size of a page.</param>
+/// <param name="leafBytes">The usual size in bytes of a page, which is the content of one leaf.</param>
 /// <param name="bytesMax">Returns the memory limit in bytes, above which leaves are evicted.</param>
 internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesMax)
 {
@@ -26,8 +27,8 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     private bool _hasGrown;
 
     /// <summary>
-    /// Whether a leaf's block was unreadable when its deltas were to be merged. From then on, no deltas are added, and the buffer is not
-    /// drained.
+    /// Whether a leaf's block was unreadable when its deltas were to be merged. From then on, no deltas are added to any leaf, and the
+    /// write buffer is not drained.
     /// </summary>
     private bool _isDamaged;
 
@@ -106,7 +107,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
     public bool TakesDelta(int number, int entryLength) =>
         _leaves[number].Used + LeafPage.SizeOf(entryLength) <= Room && _buffer.Accepts(_leaves[number].Deltas, entryLength);
 
-    /// <summary>Whether a leaf is only on disk, and is known not to have a key.</summary>
+    /// <summary>Whether a leaf is only on disk, and its Bloom filter shows that it lacks <c>key</c>.</summary>
     public bool Lacks(int number, ReadOnlySpan<byte> key)
     {
         ref readonly var leaf = ref _leaves[number];
@@ -197,7 +198,9 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
     }
 
-    /// <summary>Like <see cref="Shrink"/>, and takes a step in draining the write buffer.</summary>
+    /// <summary>
+    /// Like <see cref="Shrink"/>, and also flushes some leaves if the write buffer, which holds the deltas, must be emptied.
+    /// </summary>
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
     {
@@ -370,7 +373,7 @@ internal sealed class LeafCache(ColdStore cold, int leafBytes, Func<long> bytesM
         }
         catch (IOException)
         {
-            // The damage has been reported by the file's store. The machine can continue until a command needs this leaf.
+            // The damage has been reported by the file's store. The replica can continue until a command needs this leaf.
             _isDamaged = true;
             return;
         }

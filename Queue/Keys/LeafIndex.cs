@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// The numbers of the leaves in the order of their keys, with the sums of their costs (the bytes that count towards quotas): a B+ tree in
-/// memory. A full node is split in half, and a node that loses a branch joins a sibling if they fit into three quarters of a node.
-/// Invariant: no node is empty or full, and all leaves have the same depth.
+/// The numbers of the key tree's leaves in the order of their keys, with the sums of their costs (the bytes that count towards quotas): a
+/// B+ tree in memory. A full node is split in half, and a node that loses a branch joins a sibling if they fit into three quarters of a
+/// node. Invariant: no node is empty or full, and all leaves have the same depth.
 /// </summary>
 internal sealed class LeafIndex
 {
@@ -143,7 +143,7 @@ internal sealed class LeafIndex
             return;
         }
 
-        // The removed leaf was the first one of some ancestors too.
+        // If the removed branch was this node's first, some ancestors also started at its leaf, and need a new first leaf.
         for (var below = node; branch == 0 && below.Parent is { } above; below = above)
         {
             branch = above.BranchOf(below);

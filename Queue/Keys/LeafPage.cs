@@ -88,7 +88,7 @@ internal readonly ref struct LeafPage(ReadOnlySpan<byte> bytes)
 
     /// <param name="Head">See <see cref="HeadOf"/>. It decides most comparisons without a look at the entry.</param>
     /// <param name="Distance">
-    /// From the start of the entry to the end of the page; 0 for an entry of 64 KiB or more, which has a page to itself.
+    /// The bytes from the start of the entry to the end of the page; 0 for an entry of 64 KiB or more, which has a page to itself.
     /// </param>
     internal readonly record struct Slot(ushort Head, ushort Distance);
 

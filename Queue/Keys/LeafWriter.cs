@@ -6,8 +6,9 @@ using static Wetware.Queue.Keys.LeafPage;
 namespace Wetware.Queue.Keys;
 
 /// <summary>
-/// Changes a <see cref="LeafPage"/>. The caller ensures that the result fits once the holes are closed. Spans passed in must not point into
-/// the page. Invariant: a page of more than <see cref="Limits.LeafBytes"/> has one entry, which fills it.
+/// Changes a <see cref="LeafPage"/>. The caller ensures that the result fits once the holes, which replaced and removed entries leave, are
+/// closed. Spans passed in must not point into the page. Invariant: a page of more than <see cref="Limits.LeafBytes"/> has one entry, which
+/// fills it.
 /// </summary>
 internal readonly ref struct LeafWriter(Span<byte> bytes)
 {
@@ -101,7 +102,10 @@ internal readonly ref struct LeafWriter(Span<byte> bytes)
         }
     }
 
-    /// <summary>Returns the page without its gap and its holes. That overwrites the buffer, which is no valid page afterwards.</summary>
+    /// <summary>
+    /// Returns the page without its free gap (between the slots and the entries) and its holes. That overwrites the buffer, which is no
+    /// valid page afterwards.
+    /// </summary>
     /// <param name="used">The sum of <see cref="SizeOf"/> for its entries.</param>
     public ReadOnlySpan<byte> Pack(int used)
     {

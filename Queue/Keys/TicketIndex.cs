@@ -39,8 +39,8 @@ internal sealed class TicketIndex(KeyTable keys)
     private (byte[]? Prefix, int Place, ulong Revision, ulong? Token) _asked;
 
     /// <summary>
-    /// The token of the ticket at a position, counted from 1; the largest number if there are fewer tickets. Null if a ticket is malformed,
-    /// or there are too many.
+    /// The token of the ticket at a position in the lock's order, counted from 1; <c>ulong.MaxValue</c> if there are fewer tickets. Null if
+    /// a ticket is malformed, or the lock has too many tickets to index.
     /// </summary>
     public ulong? TokenAt(ReadOnlySpan<byte> prefix, int place)
     {
@@ -56,7 +56,10 @@ internal sealed class TicketIndex(KeyTable keys)
         return _asked.Token;
     }
 
-    /// <summary>The keys of a ticket and its nearest predecessors. Null if a ticket is malformed, or there are too many.</summary>
+    /// <summary>
+    /// The keys of the ticket with <c>token</c> and of its nearest predecessors, at most <c>ahead</c> + 1 keys in all. Null if a ticket is
+    /// malformed, or the lock has too many tickets to index.
+    /// </summary>
     public List<byte[]>? Find(ReadOnlySpan<byte> prefix, ulong token, int ahead, ulong clock)
     {
         if (OrderOf(prefix) is not { IsValid: true } order)

@@ -4,11 +4,11 @@ namespace Wetware.Queue.Keys;
 
 /// <summary>
 /// The memory for the unwritten changes (deltas) of leaves on disk. It comes out of the budget of the leaf cache, and this class decides
-/// when deltas are accepted and flushed. The memory can only be freed as a whole. So the buffer is drained when the budget shrinks below
-/// it, or when the load is mostly reads.
+/// when deltas are accepted and flushed. The memory can only be freed as a whole. So the buffer is drained (all deltas are flushed) when
+/// the budget shrinks below the buffer's size, or when the load is mostly reads.
 /// </summary>
-/// <param name="leafBytes">The usual room of a leaf.</param>
-/// <param name="cacheBytes">Returns the memory for leaves and deltas together.</param>
+/// <param name="leafBytes">The usual size of a leaf in bytes.</param>
+/// <param name="cacheBytes">Returns the budget in bytes for leaves and deltas together.</param>
 internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
 {
     /// <summary>When deltas take more than this many eighths of the cache, each new delta flushes a leaf.</summary>
@@ -64,7 +64,7 @@ internal sealed class WriteBuffer(int leafBytes, Func<long> cacheBytes)
         }
     }
 
-    /// <summary>Counts a change of a leaf that has a block.</summary>
+    /// <summary>Counts a change of a leaf that has a copy on disk.</summary>
     public void CountChange()
     {
         _reads = Math.Max(0, _reads - Limits.ReadsPerDeltaMax);

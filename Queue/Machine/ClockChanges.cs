@@ -6,8 +6,8 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Handles changes of the date and long gaps between commands, and moves the deadlines that depend on them. A gap postpones expiries until
-/// a grace period has ended. These events are rare, so each passes over all timers or keys at once.
+/// Handles changes of the date (the time on the members' system clocks) and long gaps between commands, and moves the deadlines that depend
+/// on them. A gap postpones expiries until a grace period has ended. These events are rare, so each one visits all timers or keys at once.
 /// </summary>
 /// <remarks>
 /// A key expires at time 10 h. All nodes stop at 9 h, and their system clocks show 33 h when they start again. Either a day has passed or

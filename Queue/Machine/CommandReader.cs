@@ -27,7 +27,10 @@ internal readonly ref struct CommandReader
         _options = options;
     }
 
-    /// <summary>The idempotency key; null for none. With one, the kind and its fields are those of the inner command.</summary>
+    /// <summary>
+    /// The idempotency key; null for none. A command with such a key wraps another command, and the kind and its fields are then those of
+    /// the wrapped one.
+    /// </summary>
     public Idempotency? Idempotency { get; private init; }
 
     public ulong Session { get; private init; }

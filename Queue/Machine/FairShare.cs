@@ -1,13 +1,16 @@
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Divides a step, which is one command's budget for due work such as expiries, among the queues that have some, so that the backlog of one
-/// does not delay the others.
+/// Divides a step, which is one command's budget for due work such as expiries, among the queues that have such work, so that the overdue
+/// work of one does not delay the others.
 /// </summary>
 internal static class FairShare
 {
     /// <summary>Gives each queue with work an equal part of the rest of the step.</summary>
-    /// <param name="state">The state. Its clock decides which queue is first, because the step can end before the last one.</param>
+    /// <param name="state">
+    /// The state. Its clock decides which queue goes first. That queue must vary, because the budget can run out before the last queue's
+    /// turn.
+    /// </param>
     /// <param name="queues">The queues, in the same order on all replicas.</param>
     /// <param name="step">The budget, as a number of work items.</param>
     /// <param name="hasWork">Whether a queue has work.</param>

@@ -4,8 +4,8 @@ using Wetware.Queue.Keys;
 namespace Wetware.Queue.Machine;
 
 /// <summary>
-/// Remembers the replies to commands with idempotency keys, in reserved keys with a time to live. A command sees only whether a record
-/// exists: the record's value can be damaged on one replica, so the client's node reads the value with a separate query.
+/// Remembers the replies to commands with idempotency keys, as records: keys with reserved names and a time to live. A command sees only
+/// whether a record exists: the record's value can be damaged on one replica, so the client's node reads the value with a separate query.
 /// </summary>
 internal sealed class IdempotencyRecords(QueueState state)
 {
@@ -46,7 +46,8 @@ internal sealed class IdempotencyRecords(QueueState state)
     }
 
     /// <summary>
-    /// Stores the reply under the command's idempotency key, if the outcome is final. Otherwise, a repetition is executed again.
+    /// Stores the reply under the command's idempotency key, unless a retry could have another outcome, as after a full queue or an empty
+    /// lease. Without a stored reply, a repetition is executed again.
     /// </summary>
     public void Keep(CommandKind kind, Idempotency key, ReadOnlySpan<byte> encoded)
     {

@@ -8,7 +8,8 @@ namespace Wetware.Queue.Machine;
 
 /// <summary>
 /// Executes lease commands. A message that is damaged on this replica is leased like any other, and the reply leaves its payload out, so
-/// that the client asks for it. From level 2 on, sessions keep replies without payloads, and no replicated state depends on their bytes.
+/// that the client fetches the payload with a separate query. From cluster level 2 on, command sessions store replies for retries without
+/// payloads, so no replicated state depends on whether a payload can be read.
 /// </summary>
 /// <param name="state">The queues and messages.</param>
 /// <param name="reply">Receives the leased messages.</param>
@@ -19,7 +20,9 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     /// <summary>The number of messages in the last reply if it lacks their payloads; otherwise 0.</summary>
     private int _pending;
 
-    /// <summary>Leases ready messages, up to the limits of the command and of the machine.</summary>
+    /// <summary>
+    /// Leases ready messages, up to the command's limits on their number and bytes, and within the fixed limits for one lease command.
+    /// </summary>
     public void Lease(scoped in CommandReader command)
     {
         var visibility = command.LeaseVisibility;

@@ -17,7 +17,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
     public bool IsAckRange => raw.Which == Wire.Operation.Which.AckRange;
 
     /// <summary>
-    /// The number of single operations that it stands for: more than one for a run (many enqueues in one operation) or a range of acks.
+    /// The number of single operations that this operation stands for: more than one for a run (many enqueues in one operation) or a range
+    /// of acks.
     /// </summary>
     public int Count =>
         IsRun ? raw.Run.Count

@@ -11,7 +11,8 @@ namespace Wetware.Queue.Machine;
 internal static class Prefetcher
 {
     /// <summary>
-    /// Compacts payload chunks that will soon need it and are already fetched, so that no command has to wait for the disk to do it.
+    /// Compacts chunks that will soon need compaction and whose bytes were already prefetched, so that no command has to wait for the disk
+    /// in order to compact them.
     /// </summary>
     public static void CompactEarly(QueueState state)
     {
@@ -22,7 +23,7 @@ internal static class Prefetcher
         }
     }
 
-    /// <summary>Prefetches the pages and the payloads of the messages that a lease takes.</summary>
+    /// <summary>Prefetches the index pages and the payloads of the messages that a lease command will take.</summary>
     public static void RequestMessages(QueueState state, scoped in CommandReader command, bool needsPayloads)
     {
         if (command.Kind != CommandKind.Lease || state.Queues.Find(command.LeaseQueue) is not { Lanes: null } queue)

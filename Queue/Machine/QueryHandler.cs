@@ -323,7 +323,8 @@ internal sealed class QueryHandler : IDisposable
 
         if (queue.Index.FindFrom(next) is var following && following == 0)
         {
-            // No message follows, so the reader continues at the end of the queue. It must not wait for an offset that was removed.
+            // No message follows, so the reader continues at the end of the queue. Otherwise it would wait for an offset whose message was
+            // removed.
             next = Math.Max(next, queue.NextOffset);
         }
         else if (countMax == 0)

@@ -5,7 +5,10 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Queue.Machine;
 
-/// <summary>Moves dead letters back to their source queue. One command removes and adds each, so it moves exactly once.</summary>
+/// <summary>
+/// Moves dead letters (messages that have used up their attempts) back to their source queue. The same command removes a message and adds
+/// it again, so each message moves exactly once.
+/// </summary>
 /// <param name="state">The queues and messages.</param>
 /// <param name="reply">Receives the outcomes.</param>
 internal sealed class RedriveHandler(QueueState state, ReplyWriter reply)
@@ -32,7 +35,7 @@ internal sealed class RedriveHandler(QueueState state, ReplyWriter reply)
             return;
         }
 
-        // Once one message does not fit, none after it moves. A smaller one would overtake an earlier message of its group.
+        // Once one message does not fit, none after it moves. A smaller one would overtake an earlier message of its message group.
         var isFull = false;
         reply.BeginOutcomes(offsets.Length, state.Clock);
         for (var i = 0; i < offsets.Length; i++)

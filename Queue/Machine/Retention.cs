@@ -89,7 +89,8 @@ internal static class Retention
                 due = Times.Earliest(due, state.Clock);
             }
 
-            // Dedupe keys need their own deadline. A memory alarm blocks publishes, so no other command might come to free them.
+            // Dedupe keys need their own deadline. While memory is short, the node refuses publishes, so it may be that no other command
+            // comes to free the keys.
             if (queue is { IsServing: true, Options.DedupeMilliseconds: > 0, Keys.Count: > 0 })
             {
                 due = Times.Earliest(due, queue.Keys.Since + queue.Options.DedupeMilliseconds);
@@ -117,8 +118,8 @@ internal static class Retention
         queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 } && FirstDue(state, queue) <= state.Clock;
 
     /// <summary>
-    /// When the oldest messages of a queue become too old. During its grace period, a gap (a long time without commands) does not count
-    /// towards their age.
+    /// When the oldest messages of a queue become too old. A gap (a long time without commands) counts towards their age only once a grace
+    /// period after it has ended.
     /// </summary>
     private static ulong FirstDue(QueueState state, LiveQueue queue) =>
         queue.Timeline.FirstEnd

@@ -15,7 +15,8 @@ internal sealed class RunOperations(QueueState state, Transaction transaction)
     /// <param name="run">The messages.</param>
     /// <param name="place">Counts the single operations that have passed their checks.</param>
     /// <param name="beyond">
-    /// The position of the first message beyond the queue's lifetime limit on accepted messages; null for none.
+    /// The position, among the transaction's single operations, of the first message beyond the queue's lifetime limit on accepted
+    /// messages; null for none.
     /// </param>
     public QueueStatus CheckEnqueue(QueueId id, scoped in RunReader run, ref int place, out int? beyond)
     {

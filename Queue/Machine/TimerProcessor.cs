@@ -21,8 +21,8 @@ internal static class TimerProcessor
     /// <summary>Advances the clock, and does the work that precedes a command.</summary>
     /// <param name="state">The state.</param>
     /// <param name="time">The time of the command. An earlier one than the clock's leaves the clock as it is.</param>
-    /// <param name="isTick">Whether the command has no other purpose.</param>
-    /// <returns>The size of the step.</returns>
+    /// <param name="isTick">Whether the command is a tick.</param>
+    /// <returns>The size of the command's step, in items.</returns>
     public static int Advance(QueueState state, ulong time, bool isTick)
     {
         if (!state.IsBounded)

@@ -11,8 +11,8 @@ namespace Wetware.Queue.Machine;
 /// <summary>Executes transactions in two passes: the first checks all operations, the second performs them.</summary>
 /// <param name="state">The queues and messages.</param>
 /// <param name="reply">Receives the outcomes.</param>
-/// <param name="incoming">The message that contains the operations.</param>
-/// <param name="transaction">Checks and adds the messages.</param>
+/// <param name="incoming">The Cap'n Proto message that contains the operations.</param>
+/// <param name="transaction">Checks the operations on messages, and performs the enqueues.</param>
 internal sealed class TransactHandler(QueueState state, ReplyWriter reply, MessageReader incoming, Transaction transaction)
 {
     private readonly Transaction _transaction = transaction;
@@ -121,7 +121,8 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     /// <param name="operation">The operation.</param>
     /// <param name="place">Counts the single operations that have passed their checks.</param>
     /// <param name="beyond">
-    /// The position of its first message beyond the queue's lifetime limit on accepted messages; null for none.
+    /// The position, among the transaction's single operations, of this operation's first message beyond the queue's lifetime limit on
+    /// accepted messages; null for none.
     /// </param>
     private QueueStatus Check(in OperationReader operation, ref int place, out int? beyond)
     {
@@ -198,7 +199,8 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
 
     /// <summary>
     /// Whether a key would register a queue of another Raft group under the name of a queue in this one. If so, a condition that expects
-    /// the key to be absent fails. So a single transaction checks both kinds of name conflict.
+    /// the key to be absent fails. So a single transaction checks that the name is neither registered for another group nor used by a queue
+    /// here.
     /// </summary>
     private bool IsNameTaken(ReadOnlySpan<byte> key) =>
         state.Level >= FeatureLevel.IdempotencyInAllGroups

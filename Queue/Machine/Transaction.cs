@@ -159,7 +159,7 @@ internal sealed class Transaction(QueueState state)
     /// <summary>Checks an ack, which removes the message.</summary>
     public QueueStatus CheckAck(QueueId id, LeaseToken token) => CheckLease(id, token, leaves: true);
 
-    /// <summary>Checks a nack or an extension, with its delay or visibility.</summary>
+    /// <summary>Checks a nack or the extension of a lease. <c>milliseconds</c> is the nack's delay or the new visibility timeout.</summary>
     public QueueStatus CheckKeep(QueueId id, LeaseToken token, ulong milliseconds) =>
         milliseconds > QueueLimits.TimeToLiveMillisecondsMax ? QueueStatus.Malformed : CheckLease(id, token, leaves: false);
 
@@ -175,9 +175,11 @@ internal sealed class Transaction(QueueState state)
         return slot == 0 || state.Messages.Read(slot).State != MessageState.Dead ? QueueStatus.NotDead : Claim(queue, slot, leaves);
     }
 
-    /// <summary>Checks the limits on messages and bytes after all operations, which includes what they remove.</summary>
+    /// <summary>
+    /// Checks the limits on messages and bytes for the state after all operations, so what they remove makes room for what they add.
+    /// </summary>
     /// <param name="keyBytes">The bytes that operations on keys add to the leaves of the key tree.</param>
-    /// <param name="largeValueBytes">The bytes that they add to the payloads.</param>
+    /// <param name="largeValueBytes">The bytes of large values that operations on keys add to the payload store.</param>
     public QueueStatus CheckRoom(long keyBytes, long largeValueBytes)
     {
         if (

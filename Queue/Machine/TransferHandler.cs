@@ -19,7 +19,10 @@ namespace Wetware.Queue.Machine;
 /// Otherwise it would erase that lease.
 /// </remarks>
 /// <param name="state">The queues and messages.</param>
-/// <param name="reply">Receives the status, or the offset up to which the payloads are here.</param>
+/// <param name="reply">
+/// Receives the status of a failed step. After a successful one, it receives the queue's next offset in this Raft group, which tells how
+/// far the copy has come.
+/// </param>
 internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
 {
     private readonly StateBuilder _builder = new(state);
@@ -154,7 +157,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         return QueueStatus.Ok;
     }
 
-    /// <returns>False if the step must be repeated, because it has more copied messages to remove.</returns>
+    /// <returns>False if the step must be repeated, because the copy still has messages that the source has removed.</returns>
     private bool AddMessages(LiveQueue queue, SnapshotReader reader, Wire.Transfer.Reader wire, bool isFinal)
     {
         var (oldest, until, count) = (reader.UInt64(), reader.UInt64(), reader.Count(Limits.TransferCountMax, SavedMessageFormat.BytesMin));
@@ -231,7 +234,8 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
     }
 
     /// <summary>
-    /// Adds a key that moves with its queue. It keeps its revision, because readers commit with an expectation of that revision.
+    /// Adds a key that moves with its queue. It keeps its revision, because a reader of the queue commits its position on the condition
+    /// that the key still has that revision.
     /// </summary>
     private QueueStatus AddKey(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong revision)
     {

@@ -18,14 +18,14 @@ internal ref struct Content
 
     public ReadOnlySpan<byte> Payload { get; }
 
-    /// <summary>Bytes of a stored message.</summary>
+    /// <summary>The number of bytes that a message with these lengths of headers and payload takes when it is stored.</summary>
     public static int Measure(int headers, int payload) => headers == 0 ? payload : LengthBytes + headers + payload;
 
     /// <summary>Joins headers and a payload.</summary>
     /// <param name="headers">The headers; empty for none.</param>
     /// <param name="payload">The payload.</param>
     /// <param name="scratch">Memory for messages with headers, which grows when necessary.</param>
-    /// <returns>The bytes, valid until the next use of the memory.</returns>
+    /// <returns>The bytes, valid until the next use of <c>scratch</c>.</returns>
     public static ReadOnlySpan<byte> Join(ReadOnlySpan<byte> headers, ReadOnlySpan<byte> payload, ref byte[] scratch)
     {
         if (headers.IsEmpty)

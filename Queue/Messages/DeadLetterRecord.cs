@@ -9,14 +9,14 @@ namespace Wetware.Queue.Messages;
 /// <param name="Source">The name of its source queue.</param>
 /// <param name="Offset">Its offset there.</param>
 /// <param name="Attempts">The number of its attempts.</param>
-/// <param name="Error">Why the last one has failed, in UTF-8.</param>
-/// <param name="Time">When it died.</param>
+/// <param name="Error">Why the last attempt failed, in UTF-8.</param>
+/// <param name="Time">When it died, by the members' system clocks, in Unix milliseconds.</param>
 internal sealed record DeadLetterRecord(byte[] Source, ulong Offset, uint Attempts, byte[] Error, ulong Time)
 {
     /// <summary>The bytes that this record counts towards <see cref="Limits.DeadLetterBytesMax"/>.</summary>
     public int Bytes => Limits.DeadLetterBytes + Error.Length;
 
-    /// <summary>The length of its message. Not replicated.</summary>
+    /// <summary>The stored length of the dead message in bytes. Not replicated.</summary>
     public int PayloadBytes { get; init; }
 
     public ulong Hash => StateHash.Mix(StateHash.Mix(StateHash.Of(Source) ^ Offset, Attempts) ^ Time, StateHash.Of(Error));

@@ -9,6 +9,9 @@ internal struct GroupLink
     /// <summary>The number of the group; 0 for none.</summary>
     public ulong Group;
 
-    /// <summary>The next slot in its bucket of <see cref="GroupTable"/>; 0 at the end. Not replicated.</summary>
+    /// <summary>
+    /// The slot (the number in the message store) of the next message in the same bucket of <see cref="GroupTable"/>; 0 at the end. Not
+    /// replicated.
+    /// </summary>
     public int Next;
 }

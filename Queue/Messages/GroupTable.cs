@@ -19,8 +19,8 @@ internal sealed class GroupTable(MessageStore messages)
     private int _count;
 
     /// <summary>
-    /// Returns the slot (the number in the message store) of the group's waiting message if <c>isWaiting</c> is set, and otherwise of its
-    /// active message. Returns 0 if the table has no such message.
+    /// Returns the slot (the number in the message store) of the group's first waiting message if <c>isWaiting</c> is set, and otherwise of
+    /// its one message that is ready, delayed or leased. Returns 0 if the table has no such message.
     /// </summary>
     public int Find(ulong group, bool isWaiting)
     {

@@ -43,7 +43,10 @@ internal sealed class IndexParts(int offsetsLog) : IDisposable
         Count += part.Count;
     }
 
-    /// <summary>Called before the first change of a page since the last snapshot was captured or loaded.</summary>
+    /// <summary>
+    /// Forgets the part that covers this offset, because it is about to be outdated. Called before the first change of a page of messages
+    /// since the last snapshot was captured or loaded.
+    /// </summary>
     public void Change(int queue, ulong offset)
     {
         var range = RangeOf(queue, offset);
@@ -62,7 +65,9 @@ internal sealed class IndexParts(int offsetsLog) : IDisposable
         return _frozen = new Frozen(offsetsLog, new(_parts));
     }
 
-    /// <summary>Ends the use of the frozen copy, and lists the parts that were written for it.</summary>
+    /// <summary>
+    /// Ends the use of the frozen copy, and registers the parts that were written for it, unless their ranges have changed meanwhile.
+    /// </summary>
     public void Release()
     {
         var frozen = _frozen;
@@ -105,7 +110,7 @@ internal sealed class IndexParts(int offsetsLog) : IDisposable
 
     /// <summary>The parts as they were at a freeze.</summary>
     /// <param name="OffsetsLog">The base 2 logarithm of the number of offsets in a range.</param>
-    /// <param name="Stored">The parts.</param>
+    /// <param name="Stored">The parts that earlier snapshots have stored and that were still valid at the freeze.</param>
     internal sealed record Frozen(int OffsetsLog, Dictionary<IndexRange, IndexPart> Stored)
     {
         /// <summary>Receives the parts that the snapshot writes.</summary>

@@ -8,8 +8,8 @@ namespace Wetware.Queue.Messages;
 
 /// <summary>
 /// The messages at consecutive offsets of a queue. The fields that most messages lack are in columns, which exist once a message of the
-/// page needs them. A page that has few messages left takes less memory. A place is the entry for one offset. Invariant: the places of
-/// removed messages are cleared.
+/// page needs them. A page that has few messages left takes less memory. A place is the entry for one offset, and an index is an offset
+/// minus the page's first one. Invariant: the places of removed messages are cleared.
 /// </summary>
 internal sealed class MessagePage
 {
@@ -26,7 +26,8 @@ internal sealed class MessagePage
     public int LruHandle;
 
     /// <summary>
-    /// The <see cref="MessageStore"/>'s generation at its last change; 0 if it has not changed since it was begun or loaded.
+    /// The generation (the count of snapshot captures and loads) that the <see cref="MessageStore"/> had at this page's last change; 0 if
+    /// the page has not changed since it was begun or loaded.
     /// </summary>
     public long Generation;
 
@@ -111,7 +112,7 @@ internal sealed class MessagePage
 
     public GroupLink ReadLink(int index) => _links is null ? default : _links[PlaceOf(index)];
 
-    /// <summary>The group of a message that has one, for writing.</summary>
+    /// <summary>A writable reference to the message group of a message. The message must have a group.</summary>
     public ref GroupLink Link(int index) => ref _links![PlaceOf(index)];
 
     public DeliveryCount TriesOf(int index)

@@ -5,11 +5,12 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// Swaps pages of messages out to the <see cref="ColdStore"/> and back in. A page counts as used when it is closed, loaded or made smaller.
-/// Invariant: a page is either in memory or on disk, and is in the LRU list only while it is in memory.
+/// Swaps pages of messages out to the <see cref="ColdStore"/> and back in. For the LRU order, a page counts as used when it is closed
+/// (takes no more messages), loaded or compacted. Invariant: a page is either in memory or on disk, and is in the LRU list only while it is
+/// in memory.
 /// </summary>
 /// <param name="cold">Stores the evicted pages.</param>
-/// <param name="bytesMax">Returns the memory that the listed pages can take.</param>
+/// <param name="bytesMax">Returns the bytes of memory that the pages in the LRU list may take.</param>
 internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
 {
     private readonly PageCache<int> _pages = new();
@@ -23,7 +24,8 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
     public int Victim => _pages.Bytes > 0 && _pages.Bytes > bytesMax() ? _pages.Oldest : 0;
 
     /// <summary>
-    /// Lists a page as the most recently used. The last page of a queue and the pages that index a packed queue's blocks are never evicted.
+    /// Puts a page into the LRU list as the most recently used. The last page of a queue and the pages that index a packed queue's blocks
+    /// are never evicted.
     /// </summary>
     public void Offer(int number, MessagePage page)
     {
@@ -36,7 +38,9 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
 
     public void Withdraw(MessagePage page) => _pages.Remove(ref page.LruHandle);
 
-    /// <summary>Takes a page off the list, and stores a copy of it unless it must stay in memory. Returns whether it was stored.</summary>
+    /// <summary>
+    /// Takes a page off the LRU list, and stores a copy of it on disk unless it must stay in memory. Returns whether it was stored.
+    /// </summary>
     public bool TryEvict(int number, MessagePage page)
     {
         Withdraw(page);
@@ -68,7 +72,7 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
         Offer(number, into);
     }
 
-    /// <summary>Returns a copy of what is on disk that any thread can read until <see cref="Release"/>.</summary>
+    /// <summary>Returns a copy of the table of evicted pages, which any thread can read until <see cref="Release"/>.</summary>
     public PagedArray<ColdPage> Freeze() => _cold.Freeze();
 
     public void Release() => _cold.Release();

@@ -8,9 +8,11 @@ namespace Wetware.Queue.Messages;
 /// <summary>
 /// All live messages, in pages of consecutive offsets of a queue. The slot of a message is the number of its page and its place there. Slot
 /// 0 is never used, so that 0 means no message. Slots are not replicated state. Invariant: <see cref="HashSum"/> is the sum of the hashes
-/// of all messages, except while one is changed. It is part of the digest (the hash of the replicated state).
+/// of all messages, except while one is changed. That sum is part of the digest (the hash of the replicated state).
 /// </summary>
-/// <param name="cache">Moves pages to the disk. Any method can read one from there, and throw an <see cref="IOException"/>.</param>
+/// <param name="cache">
+/// Moves pages to the disk. Any method of this class can read a page back, and throw an <see cref="IOException"/>.
+/// </param>
 /// <param name="parts">Is told which pages change, so that the next snapshot writes only those.</param>
 internal sealed class MessageStore(MessagePager cache, IndexParts parts)
 {
@@ -57,8 +59,8 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     public bool Prefetch(int slot) => _pages[slot >> MessagePage.LengthLog] is not null || cache.Prefetch(slot >> MessagePage.LengthLog);
 
     /// <summary>
-    /// The places from a slot to the end of its page, for writing; empty if a message of that page may have an expiry or a group. Valid
-    /// until the next freeze or removal.
+    /// The places from a slot to the end of its page, for writing; empty if that page is compacted, or one of its messages may have an
+    /// expiry or a group. Valid until the next freeze or removal.
     /// </summary>
     public Span<Message> PlainFrom(int slot) => Own(slot >> MessagePage.LengthLog).PlainFrom(slot & IndexMask);
 
@@ -66,7 +68,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
 
     public ulong OffsetOf(int slot) => PageOf(slot).First + (uint)(slot & IndexMask);
 
-    /// <summary>Takes an empty page.</summary>
+    /// <summary>Starts an empty page for the messages of a queue from offset <c>first</c> on.</summary>
     /// <returns>The number of the page, greater than 0.</returns>
     public int BeginPage(int queue, ulong first)
     {
@@ -97,7 +99,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// <summary>Bytes of memory that a page takes.</summary>
     public int BytesOf(int page) => _pages[page]?.Bytes ?? Limits.ColdPageBytes;
 
-    /// <summary>Adds a message, whose fields are cleared. It has no part in the digest until <see cref="Seal"/>.</summary>
+    /// <summary>Adds a message whose fields are all zero. It has no part in the digest until <see cref="Seal"/>.</summary>
     /// <returns>Its slot.</returns>
     public int Add(int page, int index)
     {
@@ -118,7 +120,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     }
 
     /// <summary>Frees the slot of a message, and takes the message out of the digest.</summary>
-    /// <returns>Whether its page was released, because it is empty.</returns>
+    /// <returns>Whether the message's page became empty and was released.</returns>
     public bool Remove(int slot)
     {
         Unseal(slot);
@@ -150,7 +152,9 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
 
     public GroupLink ReadLink(int slot) => PageOf(slot).ReadLink(slot & IndexMask);
 
-    /// <summary>The group of a message that has one. The reference is valid until the next freeze or removal.</summary>
+    /// <summary>
+    /// A writable reference to the group of a message, which must have a group. The reference is valid until the next freeze or removal.
+    /// </summary>
     public ref GroupLink Link(int slot) => ref Own(slot >> MessagePage.LengthLog).Link(slot & IndexMask);
 
     /// <summary>
@@ -189,7 +193,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     }
 
     /// <summary>
-    /// Moves some pages to the disk, and compacts some if the messages take more memory than they should. References become invalid.
+    /// Moves some pages to the disk, and compacts some if the pages take too many bytes per message. References to messages become invalid.
     /// </summary>
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
@@ -246,7 +250,10 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// <summary>Adds a message to the digest after it has changed.</summary>
     public void Seal(int slot) => HashSum += HashOf(slot);
 
-    /// <summary>Adds the messages from <see cref="AddRange"/> to the digest. None may have a <see cref="Delivery"/>.</summary>
+    /// <summary>
+    /// Adds the messages from <see cref="AddRange"/> to the digest. They must have no expiry, group or lease (the fields of a
+    /// <see cref="Delivery"/>).
+    /// </summary>
     public void SealPlain(int slot, ReadOnlySpan<Message> messages)
     {
         var queue = QueueOf(slot);

@@ -25,6 +25,6 @@ internal readonly ref struct NewMessage
     /// <summary>Whether the message is held back until the next round of a crawl. Only for a packed queue with lanes.</summary>
     public bool IsHeld { get; init; }
 
-    /// <summary>Bytes that the queue stores.</summary>
+    /// <summary>The number of bytes that the queue stores for the payload and the headers.</summary>
     public int Length => Content.Measure(Headers.Length, Payload.Length);
 }

@@ -26,7 +26,7 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
     /// <param name="offset">The offset of the first.</param>
     /// <param name="most">The maximum number of messages to add.</param>
     /// <param name="slot">The slot of the first. The others follow it.</param>
-    /// <returns>The messages, at least one, whose fields are cleared.</returns>
+    /// <returns>The added messages, at least one. Their fields are all zero.</returns>
     public Span<Message> Add(ulong offset, int most, out int slot)
     {
         var index = (int)(offset % PageLength);
@@ -97,7 +97,7 @@ internal sealed class OffsetIndex(MessageStore messages, int queue)
 
     private ref int PageAt(ulong number) => ref _ring[number & (ulong)(_ring.Length - 1)];
 
-    /// <summary>The number of the page for a new offset.</summary>
+    /// <summary>Returns the message store's number of the page for a new offset, and begins that page if necessary.</summary>
     private int OpenPage(ulong offset)
     {
         var number = offset / PageLength;

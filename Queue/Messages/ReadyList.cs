@@ -39,7 +39,8 @@ internal sealed class ReadyList(MessageStore messages, bool prefersReturned = fa
     }
 
     /// <summary>
-    /// Appends messages of one priority that are in consecutive slots, to a list that does not put returned messages first.
+    /// Appends messages of one priority that are in consecutive slots, starting at <c>slot</c>. The list must have been created without
+    /// <c>prefersReturned</c>.
     /// </summary>
     public void Append(int slot, Span<Message> range)
     {

@@ -3,7 +3,8 @@ using Wetware.Core;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// A list of message slots that allocates memory as it grows and releases it as it shrinks. Invariant: at most one page is unused.
+/// A list of slots (the numbers of messages in the message store) that allocates memory in pages as it grows and releases it as it shrinks.
+/// Invariant: at most one page is unused.
 /// </summary>
 internal sealed class SlotList
 {

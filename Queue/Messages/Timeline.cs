@@ -28,7 +28,7 @@ internal sealed class Timeline
     /// <summary>This object's contribution to the digest (the hash of the replicated state).</summary>
     public ulong Hash => _spans.Count == 0 ? 0 : StateHash.Mix(_hashSum, _spans[^1].Hash);
 
-    /// <summary>When the first span ended; 0 if there is none.</summary>
+    /// <summary>When the last message of the oldest span was published; 0 if there is no span.</summary>
     public ulong FirstEnd => _spans.Count == 0 ? 0 : _spans[0].Last;
 
     /// <summary>Returns the current spans in a list that never changes.</summary>
@@ -67,7 +67,7 @@ internal sealed class Timeline
         _spans.Add(span);
     }
 
-    /// <summary>Forgets the spans without messages.</summary>
+    /// <summary>Forgets the leading spans whose messages have all been removed. The newest span always stays.</summary>
     /// <param name="oldest">The offset of the oldest message, or a lower one.</param>
     public void Trim(ulong oldest)
     {
@@ -94,7 +94,7 @@ internal sealed class Timeline
         foreach (var span in _spans)
         {
             // A queue that a split has moved here from another Raft group can have messages that were published while this group had no
-            // commands.
+            // commands. Their spans cannot be moved without overlapping later ones.
             if (span.First < before && span.Last + milliseconds >= before)
             {
                 return this;
@@ -106,12 +106,12 @@ internal sealed class Timeline
         return copy;
     }
 
-    /// <summary>Whether the time of a message is known.</summary>
+    /// <summary>Whether the timeline knows when the message at <c>offset</c> was published.</summary>
     public bool Covers(ulong offset) => _spans.Count > 0 && _spans[0].Offset <= offset;
 
     /// <summary>Returns the lowest offset whose message may have been published at or after <c>time</c>.</summary>
-    /// <param name="time">The time.</param>
-    /// <param name="next">The offset after the newest message.</param>
+    /// <param name="time">The time, in milliseconds on the replicated clock.</param>
+    /// <param name="next">The offset after the newest message. It is returned if all messages are older.</param>
     public ulong FindFrom(ulong time, ulong next)
     {
         foreach (var span in _spans)

@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// The messages of a queue that have a timer (for a lease, a delay or an expiry), ordered by time and offset. So messages expire in the
+/// The messages of a queue that have a timer (for a lease, a delay or an expiry), ordered by time and offset. So timers fire in the
 /// same order on every replica, although their slots (their numbers in the message store) differ. Invariant: each message in the heap
 /// stores its own position in the heap.
 /// </summary>
@@ -13,7 +13,7 @@ internal sealed class TimerHeap(MessageStore messages)
 
     public int Count => _slots.Count;
 
-    /// <summary>The slot of the message that expires first. The heap must not be empty.</summary>
+    /// <summary>The slot of the message whose timer is due first. The heap must not be empty.</summary>
     public int First => _slots[0];
 
     /// <summary>When the first timer is due; 0 if the heap is empty.</summary>

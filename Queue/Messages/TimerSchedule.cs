@@ -5,7 +5,8 @@ namespace Wetware.Queue.Messages;
 /// <summary>
 /// The timers of all queues in service, which are those that are not being moved to another Raft group. Each queue has a
 /// <see cref="TimerHeap"/> of its own, so that its timers can run while another queue has many overdue ones. This is a heap of those
-/// queues, ordered by their first time and their number. Invariant: a queue is in the heap if and only if it is in service and has a timer.
+/// queues, ordered by the time of their earliest timer and then by their number. Invariant: a queue is in the heap if and only if it is in
+/// service and has a timer.
 /// </summary>
 internal sealed class TimerSchedule
 {

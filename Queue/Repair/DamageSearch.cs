@@ -5,8 +5,8 @@ namespace Wetware.Queue.Repair;
 
 /// <summary>
 /// Finds the payloads in chunks (units of storage) that are suspected of damage, and moves those that are readable out of damaged files. It
-/// goes through the indexes, because the headers in a damaged file cannot be trusted. It works in bounded steps, between which commands are
-/// applied.
+/// goes through the indexes of messages and keys, because the record headers in a damaged file cannot be trusted. It works in bounded
+/// steps, between which commands are applied.
 /// </summary>
 internal sealed class DamageSearch(QueueState state)
 {
@@ -77,7 +77,7 @@ internal sealed class DamageSearch(QueueState state)
         return true;
     }
 
-    /// <returns>Whether the queue is done.</returns>
+    /// <returns>Whether the queue has been searched to its end.</returns>
     private bool SearchMessages(int queue)
     {
         for (var index = PayloadOwner.IndexOf(state, queue); HasRoom; _offset++, _effort++)
@@ -97,7 +97,7 @@ internal sealed class DamageSearch(QueueState state)
         return false;
     }
 
-    /// <returns>Whether the keys are done.</returns>
+    /// <returns>Whether all keys have been searched.</returns>
     private bool SearchKeys()
     {
         for (var entry = state.Keys.From(_key); entry.Exists; entry = state.Keys.Next(), _effort++)

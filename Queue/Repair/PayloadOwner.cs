@@ -7,7 +7,10 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Repair;
 
-/// <summary>The message, block or key to which a payload belongs. Valid until the state changes.</summary>
+/// <summary>
+/// The message, key or block of a packed queue (many small messages stored together) to which a payload belongs. Valid until the state
+/// changes.
+/// </summary>
 internal sealed class PayloadOwner
 {
     private readonly QueueState _state;
@@ -49,8 +52,8 @@ internal sealed class PayloadOwner
     }
 
     /// <summary>
-    /// Gives a message whose bytes were copied from a damaged one the hash of the original. So this replica's digest (the hash of its
-    /// replicated state) stays equal to that of the others.
+    /// Gives a message whose payload was just stored a new payload hash, and marks the payload as lost. This changes the digest (the hash
+    /// of the replicated state).
     /// </summary>
     public static void InheritDamage(QueueState state, int slot, uint hash)
     {

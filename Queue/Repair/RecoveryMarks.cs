@@ -3,7 +3,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Repair;
 
-/// <summary>Lets clients notice that a state may lack acknowledged commands. Only for the first replica after a restore or a recovery.</summary>
+/// <summary>
+/// Lets clients notice that a state may lack acknowledged commands. Use it only on the replica from which a Raft group starts again after a
+/// restore or a recovery.
+/// </summary>
 internal static class RecoveryMarks
 {
     /// <summary>

@@ -8,7 +8,7 @@ namespace Wetware.Queue.Repair;
 /// <summary>Removes the damaged messages and keys of a state that has no other copy. The result differs from other replicas.</summary>
 internal static class Salvage
 {
-    /// <summary>Returns the number of removed messages for each queue that had some.</summary>
+    /// <summary>Removes all damaged messages and keys. Returns the number of removed messages for each queue that had damage.</summary>
     public static Dictionary<string, ulong> Run(QueueState state, PayloadRepair repair, ICollection<string> lostKeys)
     {
         var before = state.Queues.All.ToDictionary(static queue => queue, static queue => queue.Dropped);

@@ -24,14 +24,16 @@ internal sealed class CommandSession(ulong id, uint account)
     /// </summary>
     public int Epoch = 1;
 
-    /// <summary>The replicated time of the latest command.</summary>
+    /// <summary>The time of the session's latest command, in milliseconds on the replicated clock.</summary>
     public ulong LastUsed;
     private ulong _hash;
 
     /// <summary>The session's node in the LRU list of sessions. It is reused, so that a command allocates nothing.</summary>
     public LinkedListNode<CommandSession> Node => field ??= new(this);
 
-    /// <summary>Updates the session's part of the digest (the hash of the replicated state) and returns the change of the digest.</summary>
+    /// <summary>
+    /// Updates the session's part of the digest (the hash of the replicated state) and returns the new part minus the old one.
+    /// </summary>
     public ulong Seal()
     {
         var hash = StateHash.Mix(Id, LastUsed ^ ((ulong)Account << 32));

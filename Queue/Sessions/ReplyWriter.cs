@@ -7,7 +7,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Sessions;
 
 /// <summary>
-/// Builds the queue state machine's replies one after another in the same memory. Command sessions store replies as replicated state, so a
+/// Builds the replies of <c>QueueMachine</c> one after another in the same memory. Command sessions store replies as replicated state, so a
 /// reply must have the same encoding on every replica. Therefore each reply has a single Cap'n Proto segment.
 /// </summary>
 internal sealed class ReplyWriter : IDisposable
@@ -22,7 +22,8 @@ internal sealed class ReplyWriter : IDisposable
     /// <summary>Whether an encoded reply has zeros where other replicas have a payload. See <see cref="MarkIncomplete"/>.</summary>
     public static bool IsIncomplete(ReadOnlySpan<byte> reply)
     {
-        // The segment table and the root pointer come first. The first word of the root has the status, and then the failed operation.
+        // The segment table and the root pointer come first. The first word of the root has the status, and then the field for the failed
+        // operation. An incomplete reply has the status Ok, and 1 in that field.
         const int RootAt = 16;
         const ulong OkAndFailed = 1UL << 32;
         return reply.Length >= RootAt + sizeof(ulong) && (MemoryMarshal.Read<ulong>(reply[RootAt..]) & 0xFFFFFFFF_0000FFFF) == OkAndFailed;
@@ -78,8 +79,8 @@ internal sealed class ReplyWriter : IDisposable
     }
 
     /// <summary>Writes the outcome of a run (many enqueues in one operation) or a range of acks.</summary>
-    /// <param name="index">The operation.</param>
-    /// <param name="count">The number of its single operations.</param>
+    /// <param name="index">The index of the operation in its transaction.</param>
+    /// <param name="count">The number of single enqueues or acks that the operation stands for.</param>
     /// <param name="stored">How many of them have stored a message.</param>
     /// <param name="first">The offset of the first message.</param>
     /// <param name="others">The outcome of the operations that stored no message.</param>

@@ -20,12 +20,12 @@ internal sealed class SessionTable
     private readonly LinkedList<CommandSession> _byUse = [];
     private ulong _hashSum;
 
-    /// <summary>The number of the next session. Numbers start at 1.</summary>
+    /// <summary>The counter from which the next session's number is made. It starts at 1.</summary>
     public ulong NextId { get; private set; } = 1;
 
     public int Count => _byId.Count;
 
-    /// <summary>Bytes of memory that the replies take, used or not.</summary>
+    /// <summary>Bytes of memory that are allocated for replies, including free blocks.</summary>
     public long BytesHeld => _replies.BytesHeld;
 
     /// <summary>Bytes of the replies that are kept.</summary>
@@ -48,7 +48,7 @@ internal sealed class SessionTable
     /// A random number from the client. The upper 40 bits of the session's number are taken from it, so that others cannot guess the number
     /// and use the session. If it is 0, the session gets the next sequential number.
     /// </param>
-    /// <param name="account">Who opens it; 0 for the cluster itself.</param>
+    /// <param name="account">The account that opens the session; 0 for the cluster itself.</param>
     public CommandSession Open(ulong clock, ulong secret = 0, uint account = 0)
     {
         EndOldestOf(account);
@@ -101,7 +101,10 @@ internal sealed class SessionTable
     /// <summary>The stored reply in a place of the session's window.</summary>
     public ReadOnlySpan<byte> Reply(CommandSession session, int place) => _replies.Read(session.Replies[place]);
 
-    /// <summary>Stores a reply. It replaces the reply of the command one window earlier.</summary>
+    /// <summary>
+    /// Stores a reply. It replaces the older reply in the same place of the session's window, which is the sequence number modulo the
+    /// window size.
+    /// </summary>
     public void Keep(CommandSession session, ulong sequence, ReadOnlySpan<byte> reply)
     {
         var place = (int)(sequence % QueueLimits.SessionWindow);
@@ -173,7 +176,10 @@ internal sealed class SessionTable
         }
     }
 
-    /// <summary>Ends the sessions of the account with the most bytes of replies, the oldest first, until the rest fits.</summary>
+    /// <summary>
+    /// Ends the sessions of the account with the most bytes of replies, the longest idle first, until all stored replies fit into their
+    /// limit or that account has no session left.
+    /// </summary>
     private void EndOfLargestAccount()
     {
         var (totals, largest, most) = (new Dictionary<uint, long>(), 0u, 0L);
@@ -213,8 +219,9 @@ internal sealed class SessionTable
     }
 
     /// <summary>
-    /// The part of the digest (the hash of the replicated state) that comes from two neighbours in the list. The order of the list is
-    /// replicated state: it determines which session ends first, also among sessions that were last used in the same millisecond.
+    /// The part of the digest (the hash of the replicated state) that comes from two neighbouring sessions in <c>_byUse</c>. The order of
+    /// the list is replicated state: it determines which session ends first, also among sessions that were last used in the same
+    /// millisecond.
     /// </summary>
     private static ulong Link(CommandSession? older, CommandSession? newer) =>
         older is null || newer is null ? 0 : StateHash.Mix(older.Id, newer.Id);

@@ -5,7 +5,10 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>Reads what <see cref="FrozenBacklog"/> has written. The blocks stay on the disk.</summary>
+/// <summary>
+/// Reads a backlog (the dedupe keys and waiting messages of a packed queue), as <see cref="FrozenBacklog"/> has written it to a snapshot.
+/// The blocks that hold most of them stay on the disk.
+/// </summary>
 internal sealed class BacklogLoader(SnapshotReader reader, Backlog backlog, LaneSet? lanes)
 {
     private const string Damage = "the snapshot contains an impossible backlog";

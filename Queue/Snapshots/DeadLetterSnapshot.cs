@@ -3,7 +3,10 @@ using Wetware.Queue.Messages;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>The format of the records of a queue's dead letters in snapshots and splits, from level 2 on.</summary>
+/// <summary>
+/// The format of the records that say where and why a queue's dead letters failed. It is used in snapshots and in splits (moves of queues
+/// to another Raft group), from cluster level 2 on.
+/// </summary>
 internal static class DeadLetterSnapshot
 {
     private const int RecordBytesMin = 36;
@@ -24,7 +27,7 @@ internal static class DeadLetterSnapshot
         }
     }
 
-    /// <summary>Adds records to messages that the queue has.</summary>
+    /// <summary>Reads records, and attaches each to its message, which must be in the queue already.</summary>
     public static void Load(SnapshotReader reader, QueueState state, LiveQueue queue)
     {
         byte[] source = [];

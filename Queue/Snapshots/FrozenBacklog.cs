@@ -27,7 +27,7 @@ internal sealed class FrozenBacklog(Backlog backlog)
     public static long Measure(Backlog backlog) =>
         backlog.TailBytes + (3L * backlog.Keys.Count) + (8L * backlog.Blocks.Count) + ((long)ListBytesMin * backlog.Lists.Count);
 
-    /// <summary>Writes all but the blocks.</summary>
+    /// <summary>Writes the backlog without the contents of its blocks, which the snapshot stores like payloads.</summary>
     public void Save(ref SnapshotWriter writer)
     {
         writer.UInt32(_nextBlock);

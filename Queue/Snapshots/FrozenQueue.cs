@@ -3,13 +3,13 @@ using Wetware.Queue.Messages;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>A copy of a queue that any thread can read until the queue is released.</summary>
+/// <summary>A copy of a queue that any thread can read until the copy is released.</summary>
 internal sealed class FrozenQueue(LiveQueue queue)
 {
     public readonly int Number = queue.Number;
     public readonly QueueHeader Head = new(queue);
 
-    /// <summary>The queue's lanes; null if it has none.</summary>
+    /// <summary>The queue's lanes (rate-limited sub-queues); null if it has none.</summary>
     public readonly LaneRecord[]? Lanes = queue.Lanes?.All.Select(static lane => lane.Record).ToArray();
 
     public readonly FrozenBacklog? Backlog = queue.Backlog is { } backlog ? new(backlog) : null;
@@ -21,7 +21,10 @@ internal sealed class FrozenQueue(LiveQueue queue)
     public readonly uint Live = (uint)queue.Live;
     public readonly LaneProgress LaneProgress = queue.Lanes?.Progress ?? default;
 
-    /// <summary>See <see cref="QueueIndexBuilder.Done"/>.</summary>
+    /// <summary>
+    /// The work done so far (<see cref="QueueIndexBuilder.Done"/>) to put a queue into service that has moved here from another Raft group;
+    /// 0 if no such work is in progress.
+    /// </summary>
     public readonly ulong Opened = queue.Opening?.Done ?? 0;
 
     /// <summary>The newer and the older set of dedupe keys; empty if the queue does not detect duplicates.</summary>

@@ -7,18 +7,18 @@ namespace Wetware.Queue.Snapshots;
 /// <summary>A copy of the queues, messages and keys that any thread can read until it is released.</summary>
 /// <param name="Level">The cluster level.</param>
 /// <param name="Clock">The replicated clock.</param>
-/// <param name="Dates">How it relates to the calendar.</param>
+/// <param name="Dates">How the replicated clock relates to the date.</param>
 /// <param name="LastNumber">The last number that a queue got.</param>
 /// <param name="Queues">The queues in the order of their numbers.</param>
 /// <param name="Messages">The pages of messages in memory, by their numbers.</param>
-/// <param name="ColdPages">The other pages.</param>
+/// <param name="ColdPages">The pages of messages that are on disk.</param>
 /// <param name="IndexParts">The ranges of messages that an earlier snapshot has stored.</param>
-/// <param name="Revision">The revision of the last change of a key.</param>
+/// <param name="Revision">The revision of the last change of any key.</param>
 /// <param name="KeyCount">The number of keys with values.</param>
-/// <param name="HasLargeValues">Whether a value is among the payloads.</param>
+/// <param name="HasLargeValues">Whether any key has a large value, which is stored among the payloads.</param>
 /// <param name="Leaves">The keys and their small values.</param>
 /// <param name="KeyParts">The leaves that an earlier snapshot has stored.</param>
-/// <param name="Cold">What the indexes have on disk.</param>
+/// <param name="Cold">The pages of messages, leaves of keys and dedupe keys that were evicted to disk.</param>
 /// <param name="Payloads">The payloads of the messages, and the large values.</param>
 internal sealed record FrozenState(
     int Level,
@@ -78,7 +78,7 @@ internal sealed record FrozenState(
     public ulong FirstOf(int page) => Messages[page]?.First ?? ColdPages[page].First;
 
     /// <summary>Reads the pages with the given numbers. Each page is valid only until the next one is read.</summary>
-    /// <exception cref="IOException">One cannot be read from the disk.</exception>
+    /// <exception cref="IOException">A page cannot be read from the disk.</exception>
     public IEnumerable<MessagePage> Read(IEnumerable<int> numbers)
     {
         MessagePage? loaded = null;

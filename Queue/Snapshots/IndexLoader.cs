@@ -5,10 +5,12 @@ using Wetware.Queue.Messages;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>Reads the messages of each queue from a snapshot, as <see cref="IndexWriter"/> or an earlier release has written them.</summary>
-/// <param name="fields">The snapshot's fields.</param>
-/// <param name="stored">Its parts.</param>
-/// <param name="version">The number of its format.</param>
+/// <summary>
+/// Reads the messages of each queue from a snapshot, as <see cref="IndexWriter"/> or an earlier release has written them.
+/// </summary>
+/// <param name="fields">Reads the snapshot's main section of fields.</param>
+/// <param name="stored">Reads the snapshot's parts: separate files, each with the messages of a range of offsets.</param>
+/// <param name="version">The number of the snapshot's format.</param>
 /// <param name="state">Receives the messages.</param>
 /// <param name="payloads">Finds their payloads.</param>
 internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, int version, QueueState state, PayloadLoader payloads)
@@ -129,7 +131,7 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
     /// and location. The loops over all messages use AggressiveOptimization, because tiered compilation does not recompile methods while a
     /// process starts.
     /// </summary>
-    /// <returns>Their number.</returns>
+    /// <returns>The number of loaded messages.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int LoadFollowing(LiveQueue queue, SnapshotReader reader, ref SavedMessageFormat format, in SavedMessage before, int most)
     {

@@ -6,11 +6,14 @@ using Wetware.Queue.Messages;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>
-/// Writes the message index of a snapshot. From level 8 on, a queue's messages are divided into ranges of offsets, each with its count and
-/// the length of its part in 4 bytes. A length of 0 means that the messages follow. A part has a checksum, and then the messages.
+/// Writes the message index of a snapshot. From cluster level 8 on, a queue's messages are divided into ranges of offsets. Each range is
+/// written as its number of messages and the length of its part (a separate file), in 4 bytes each. A length of 0 means that the range has
+/// no part, and its messages follow directly. A part has a checksum, and then the messages.
 /// </summary>
 /// <param name="state">The state.</param>
-/// <param name="chunks">For each chunk, its name in the snapshot; 0 if it is not there.</param>
+/// <param name="chunks">
+/// For each chunk of payloads, its id in the snapshot; 0 if the snapshot does not include the chunk as a whole.
+/// </param>
 internal sealed class IndexWriter(FrozenState state, uint[] chunks)
 {
     /// <summary>A range gets no file of its own if fewer than 1/N of its offsets have a message, where N is this value.</summary>
@@ -26,8 +29,8 @@ internal sealed class IndexWriter(FrozenState state, uint[] chunks)
 
     /// <summary>
     /// Appends the message index of a large state as separate files (parts). It reuses the parts of unchanged ranges, and writes new ones
-    /// for completed ranges whose payloads are all in files too. The range that receives new messages gets none, because it would be
-    /// outdated at once.
+    /// for completed ranges whose payloads are all in files too. The range that receives new messages gets no part, because the part would
+    /// be outdated at once.
     /// </summary>
     public void WriteParts(IPartWriter? output)
     {
@@ -58,7 +61,9 @@ internal sealed class IndexWriter(FrozenState state, uint[] chunks)
     public IEnumerable<MessagePage> UnsharedPagesOf(int queue) =>
         state.Read(RangesOf(queue).Where(pages => !_shared.ContainsKey(pages.Key)).SelectMany(static pages => pages));
 
-    /// <summary>Writes the messages of a queue, or its blocks if the number is negative. Blocks have no ranges.</summary>
+    /// <summary>
+    /// Writes the messages of a queue, or the blocks of a packed queue if the queue number is negated. Blocks have no ranges.
+    /// </summary>
     public void Write(ref SnapshotWriter writer, int queue, uint count)
     {
         writer.UInt32(count);

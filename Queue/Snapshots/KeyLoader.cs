@@ -5,12 +5,12 @@ using Wetware.Queue.Keys;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>
-/// Reads the keys from a snapshot, as <see cref="KeyWriter"/> or an earlier release has written them. The keys of a part get leaves of
-/// their own, so that the next snapshot can refer to that part.
+/// Reads the keys from a snapshot, as <see cref="KeyWriter"/> or an earlier release has written them. The keys of a part (a separate file
+/// of the snapshot) get their own leaves of the key tree, so that the next snapshot can refer to that part.
 /// </summary>
-/// <param name="fields">The snapshot's fields.</param>
-/// <param name="parts">Its parts.</param>
-/// <param name="version">The number of its format.</param>
+/// <param name="fields">Reads the snapshot's main section of fields.</param>
+/// <param name="parts">Reads the snapshot's parts.</param>
+/// <param name="version">The number of the snapshot's format.</param>
 /// <param name="state">Receives the keys.</param>
 /// <param name="payloads">Finds their large values.</param>
 internal sealed class KeyLoader(SnapshotReader fields, SnapshotParts parts, int version, QueueState state, PayloadLoader payloads)

@@ -7,16 +7,18 @@ using Wetware.Queue.Keys;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>
-/// Writes the keys of a snapshot in their order. From level 8 on, an empty name stands for the keys of the next part, and is followed by
-/// their count and the part's length in 4 bytes each. A part has a checksum, and then the keys.
+/// Writes the keys of a snapshot in their order. From cluster level 8 on, an empty name stands for the keys of the next part (a separate
+/// file), and is followed by their count and the part's length in 4 bytes each. A part has a checksum, and then the keys.
 /// </summary>
 /// <remarks>
-/// Only clean leaves get a part: those that have not changed since the previous snapshot. If a leaf changes before snapshot 1 and then
-/// rests, snapshot 1 has its keys in its own file, snapshot 2 writes them to a part, and snapshot 3 refers to that. So keys that change all
-/// the time cause no files that would be outdated at once.
+/// Only clean leaves of the key tree get a part: those that have not changed since the previous snapshot. If a leaf changes before snapshot
+/// 1 and never again, snapshot 1 has its keys in its own file, snapshot 2 writes them to a part, and snapshot 3 refers to that. So keys
+/// that change all the time cause no files that would be outdated at once.
 /// </remarks>
 /// <param name="state">The state.</param>
-/// <param name="chunks">For each chunk, its name in the snapshot; 0 if it is not there.</param>
+/// <param name="chunks">
+/// For each chunk of payloads, its id in the snapshot; 0 if the snapshot does not include the chunk as a whole.
+/// </param>
 /// <param name="output">Receives the parts; null if the snapshot can have none.</param>
 internal sealed class KeyWriter(FrozenState state, uint[] chunks, IPartWriter? output)
 {
@@ -176,8 +178,8 @@ internal sealed class KeyWriter(FrozenState state, uint[] chunks, IPartWriter? o
     }
 
     /// <summary>
-    /// Reserved keys stay in the snapshot's own file. So does a key whose value is copied into that file, because its place there differs
-    /// in each snapshot.
+    /// Reserved keys, which nodes use internally, stay in the snapshot's own file. So does a key whose value is copied into that file,
+    /// because its place there differs in each snapshot.
     /// </summary>
     private bool CanBeInPart(LeafPage page, ref bool hasLargeValues)
     {

@@ -3,7 +3,10 @@ using Wetware.Queue.Frontier;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>The parts of a snapshot that say whether a queue has keys and lanes, and describe the lanes.</summary>
+/// <summary>
+/// The fields of a snapshot that say whether a queue has dedupe keys, packing and lanes (rate-limited sub-queues), and that describe the
+/// lanes.
+/// </summary>
 internal static class LaneSnapshot
 {
     public const int LaneBytesMin = 44 + (8 * QueueLimits.LaneCounters);

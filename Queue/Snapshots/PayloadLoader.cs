@@ -20,13 +20,16 @@ internal sealed class PayloadLoader(QueueState state)
     private readonly Dictionary<uint, Chunk> _chunks = [];
     private Chunk? _previous;
 
-    /// <summary>Where the next chunk or copied record is.</summary>
+    /// <summary>The position in the snapshot of the next whole chunk of payloads, or of the next individually copied payload.</summary>
     private long _position = sizeof(uint);
 
     /// <summary>The byte range of the snapshot that holds the index parts (the files with messages and keys).</summary>
     public (long Start, long End) IndexParts { get; private set; }
 
-    /// <summary>Reads the lengths of the whole chunks, and from level 8 on their labels and the length of the parts of the index.</summary>
+    /// <summary>
+    /// Reads the lengths of the whole chunks, and from cluster level 8 on their labels (stable ids) and the total length of the index
+    /// parts.
+    /// </summary>
     public void LoadChunks(SnapshotReader reader)
     {
         var hasLabels = state.Level >= Protocol.FeatureLevel.SharedSnapshotParts;
@@ -120,7 +123,7 @@ internal sealed class PayloadLoader(QueueState state)
     }
 
     /// <summary>Called after the last message. Verifies the payloads of a small state, and copies them to memory if they fit.</summary>
-    /// <param name="end">Where the payloads must end.</param>
+    /// <param name="end">The position in the snapshot at which the payloads must end.</param>
     /// <param name="cacheBytes">Bytes of payloads that fit in memory.</param>
     public void End(long end, long cacheBytes)
     {

@@ -9,8 +9,8 @@ using Wire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>
-/// Exports a queue piece by piece during a split, for the <see cref="TransferHandler"/> of another Raft group. Any replica can serve any
-/// piece.
+/// Exports a queue piece by piece during a split, which moves it to another Raft group. The <see cref="TransferHandler"/> of that group
+/// imports the pieces. Any replica can serve any piece.
 /// </summary>
 internal static class QueueExport
 {

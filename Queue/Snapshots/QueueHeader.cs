@@ -4,7 +4,10 @@ using Wetware.Queue.Messages;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>The metadata of a queue, without its messages and keys, and its format in snapshots and splits.</summary>
+/// <summary>
+/// The metadata of a queue, without its messages and keys, and its format in snapshots and in splits (moves of queues to another Raft
+/// group).
+/// </summary>
 internal sealed class QueueHeader(LiveQueue queue)
 {
     private const int DropsOldest = 1;

@@ -37,7 +37,7 @@ internal sealed class QueueIndexBuilder
     /// <summary>The work done so far: one item for each visited message, and one for each merged message.</summary>
     public ulong Done { get; private set; }
 
-    /// <summary>The slot of the message that is visited next; 0 after the last one.</summary>
+    /// <summary>The slot (the number in the message store) of the message that is visited next; 0 after the last one.</summary>
     public int Next { get; private set; }
 
     /// <summary>The number of work items that remain before a queue can enter service.</summary>
@@ -105,7 +105,8 @@ internal sealed class QueueIndexBuilder
             _count++;
         }
 
-        // Add the active message of each group first. Waiting messages are added later, during the merge, and queue up behind it.
+        // Add the active (ready, delayed or leased) message of each message group first. Waiting messages are added later, during the
+        // merge, and queue up behind it.
         if (message.State is not (MessageState.Dead or MessageState.Waiting))
         {
             SnapshotReader.Require(TryAddToGroup(slot), "two messages of the snapshot lead the same group");
@@ -186,7 +187,7 @@ internal sealed class QueueIndexBuilder
         return count;
     }
 
-    /// <summary>Adds a message to its group.</summary>
+    /// <summary>Adds a message to its message group, or to its lane if the queue has lanes.</summary>
     /// <returns>Whether its position matches its state: a waiting message must not be first in its group, and any other must be.</returns>
     private bool TryAddToGroup(int slot)
     {

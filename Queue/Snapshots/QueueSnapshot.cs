@@ -10,11 +10,12 @@ using Wetware.Queue.Storage;
 namespace Wetware.Queue.Snapshots;
 
 /// <summary>
-/// Writes the machine's replicated state as a snapshot. The payloads come first, so that a machine can be loaded without reading them.
+/// Writes the replicated state of a <c>QueueMachine</c> as a snapshot. The payloads come first, in sections of their own, so that the state
+/// can be loaded without reading them.
 /// </summary>
 /// <remarks>
 /// The sections, in order:
-/// 1. For a large state: the full payload chunks, the ranges of the message index, and then the clean keys, as separate files (parts).
+/// 1. For a large state: the full payload chunks, the ranges of the message index, and then the unchanged keys, as separate files (parts).
 /// 2. All other payloads as records, queue by queue in the order of their offsets, and then the other large values.
 /// 3. The fields: the lengths of the chunks, the clock, the queues with their dedupe keys and messages, the keys with their values, and the
 ///    sessions with their replies.
@@ -22,10 +23,16 @@ namespace Wetware.Queue.Snapshots;
 /// </remarks>
 internal static class QueueSnapshot
 {
-    /// <summary>The format of level 1, and of the steps of a split. A snapshot starts with "WWQ" and the digit of its format.</summary>
+    /// <summary>
+    /// The format of cluster level 1, and of the steps that move a queue to another Raft group. A snapshot starts with "WWQ" and the digit
+    /// of its format.
+    /// </summary>
     public const int Format = 7;
 
-    /// <summary>The format from level 2 on. It adds the level, and each queue's progress of steps and dead letters.</summary>
+    /// <summary>
+    /// The format from cluster level 2 on. It adds the level and, for each queue, the records of its dead letters and the progress of work
+    /// that spans several commands.
+    /// </summary>
     public const int FormatWithLevel = 8;
 
     public const int QueueBytesMin = 80;

@@ -9,8 +9,10 @@ namespace Wetware.Queue.Snapshots;
 internal readonly record struct RecordLocation(uint Chunk, uint Start, uint Length)
 {
     /// <summary>Where a snapshot has a payload.</summary>
-    /// <param name="place">Where the state has it.</param>
-    /// <param name="chunks">For each chunk of the state, its name in the snapshot; 0 if it is not there.</param>
+    /// <param name="place">The payload's location in this replica's own chunks.</param>
+    /// <param name="chunks">
+    /// For each chunk of the state, its id in the snapshot; 0 if the snapshot does not include the chunk as a whole.
+    /// </param>
     public static RecordLocation Of(PayloadLocation place, uint[] chunks) =>
         place.Length > 0 && chunks[place.Chunk] is > 0 and var name
             ? new(name, (uint)place.Start, (uint)place.Length)

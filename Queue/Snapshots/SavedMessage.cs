@@ -6,15 +6,18 @@ namespace Wetware.Queue.Snapshots;
 /// <summary>A message as a snapshot describes it.</summary>
 /// <param name="Offset">The offset in its queue.</param>
 /// <param name="State">The state.</param>
-/// <param name="Order">The place among the ready and waiting messages of its queue; 0 in other states.</param>
+/// <param name="Order">The number that sorts it among the ready and waiting messages of its queue; 0 in other states.</param>
 /// <param name="At">When its lease or delay ends, or when it expires if it is ready or waiting; 0 for none of these.</param>
 /// <param name="Lease">The number of its last lease; 0 if it was never leased.</param>
-/// <param name="Attempts">The number of leases that count, as in <see cref="DeliveryCount.Packed"/>.</param>
-/// <param name="PayloadHash">A part of the payload's hash.</param>
+/// <param name="Attempts">
+/// The number of leases that count towards the limit on attempts, with the lease mark in the highest bits, as in
+/// <see cref="DeliveryCount.Packed"/>.
+/// </param>
+/// <param name="PayloadHash">A 32-bit hash of its headers and payload.</param>
 /// <param name="Expires">When it is removed, unless it is leased or dead then; 0 for never.</param>
 /// <param name="Priority">The priority.</param>
 /// <param name="HasHeaders">Whether its payload starts with headers.</param>
-/// <param name="Group">The number of its group; 0 for none.</param>
+/// <param name="Group">The number of its message group; 0 for none.</param>
 internal readonly record struct SavedMessage(
     ulong Offset,
     MessageState State,

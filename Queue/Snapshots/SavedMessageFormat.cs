@@ -6,11 +6,11 @@ namespace Wetware.Queue.Snapshots;
 
 /// <summary>
 /// Encodes or decodes the messages of one queue in a snapshot. The fields and their sizes in bytes are: flags 1, offset 8, kind 1, order 8,
-/// a part of the payload's hash 4, length of the payload 4, its chunk 4 and its start 4. Offset, order, and chunk with start are there only
+/// the payload's hash 4, length of the payload 4, its chunk 4 and its start 4. Offset, order, and chunk with start are there only
 /// if their flag is set. Otherwise each has the next value after that of the previous message. The kind has the state in its lowest three
-/// bits, then the priority in three bits, a bit for headers, and the highest bit. If the highest bit is set, end of the lease or delay 8,
-/// lease 4, attempts 4, the time of expiry 8 and the group 8 follow. The fifth format has no flags, chunk and start. The fourth one also
-/// has neither expiry nor group.
+/// bits, then the priority in three bits, a bit for headers, and the highest bit. If the highest bit is set, these fields follow: the end
+/// of the lease or delay 8, the lease number 4, attempts 4, the time of expiry 8 and the group 8. Snapshot format 5 has no flags, chunk and
+/// start. Format 4 also has neither expiry nor group.
 /// </summary>
 internal struct SavedMessageFormat
 {
@@ -96,7 +96,7 @@ internal struct SavedMessageFormat
     /// Counts the leading messages that can be loaded in bulk: each is ready, was never leased, and has the next offset, order and
     /// location.
     /// </summary>
-    /// <param name="fields">The next messages, from the sixth format on.</param>
+    /// <param name="fields">The encoded next messages, in snapshot format 6 or later.</param>
     /// <param name="priority">The priority that they must have.</param>
     /// <param name="most">The maximum number of messages to count.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -8,7 +8,7 @@ namespace Wetware.Queue.Snapshots;
 
 /// <summary>
 /// Loads a snapshot into an empty state. The payloads stay in the snapshot until they are used, except for a small state, which is read
-/// completely. Loading computes the digest again, which proves that the state is complete.
+/// completely. Loading computes the digest (the hash of the replicated state) again. If it equals the stored one, the state is complete.
 /// </summary>
 /// <param name="bytes">The snapshot.</param>
 /// <param name="state">Receives the queues, messages and keys.</param>
@@ -34,7 +34,9 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
     private bool HasAccounts => _format >= 3;
 
     /// <summary>Loads the snapshot.</summary>
-    /// <returns>The index of the last command, and the expected digest; null for the older formats, which had another digest.</returns>
+    /// <returns>
+    /// The index of the last command, and the expected digest. The digest is null for formats below 4, which computed it differently.
+    /// </returns>
     /// <exception cref="QueueSnapshotException">The snapshot is damaged.</exception>
     public (LogIndex Applied, ulong? Digest) Load()
     {

@@ -5,9 +5,12 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>Reads the parts with a snapshot's messages and keys, one after another. Each has a checksum, and then its fields.</summary>
+/// <summary>
+/// Reads the parts (separate files that snapshots can share) with a snapshot's messages and keys, one after another. Each has a checksum,
+/// and then its fields.
+/// </summary>
 /// <param name="bytes">The snapshot.</param>
-/// <param name="region">Where these parts are.</param>
+/// <param name="region">The range of the snapshot's bytes that consists of these parts.</param>
 internal sealed class SnapshotParts(IStoredBytes bytes, (long Start, long End) region)
 {
     private const string LacksPart = "the snapshot lacks a part of its index";
@@ -19,7 +22,9 @@ internal sealed class SnapshotParts(IStoredBytes bytes, (long Start, long End) r
     /// <summary>Where the next part is.</summary>
     private long _position = region.Start;
 
-    /// <summary>Fills in the checksum, for which the first four bytes have left room, and returns the part.</summary>
+    /// <summary>
+    /// Writes the checksum into the first four bytes of an encoded part, which were left free for it, and returns the part.
+    /// </summary>
     public static ReadOnlySpan<byte> Seal(ArrayBufferWriter<byte> encoded)
     {
         var part = MemoryMarshal.AsMemory(encoded.WrittenMemory).Span;
@@ -58,8 +63,11 @@ internal sealed class SnapshotParts(IStoredBytes bytes, (long Start, long End) r
     private static bool IsIntact(ReadOnlySpan<byte> part) =>
         BinaryPrimitives.ReadUInt32LittleEndian(part) == Crc32C.Of(part[sizeof(uint)..]);
 
-    /// <summary>Reads the next part. A single flipped bit is corrected, as in the snapshot's own file; the digest proves the result.</summary>
-    /// <returns>Whether its file is sound.</returns>
+    /// <summary>
+    /// Reads the next part. A single flipped bit is corrected, as in the snapshot's own file; the check of the state's hash after the load
+    /// would reveal a wrong correction.
+    /// </summary>
+    /// <returns>Whether the part's file is undamaged, so that later snapshots may refer to it.</returns>
     private bool Read(Span<byte> part)
     {
         try

@@ -5,7 +5,7 @@ namespace Wetware.Queue.Snapshots;
 
 /// <summary>
 /// Reads little-endian fields one after another, with a constant amount of memory. It compares every length and count with the remaining
-/// bytes. The checksum is compared at the end, so what was read must not be used before.
+/// bytes. The checksum is compared at the end, so what was read must not be trusted until <c>End</c> has returned.
 /// </summary>
 /// <param name="bytes">The snapshot.</param>
 /// <param name="from">The position of the first field.</param>

@@ -3,12 +3,12 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Snapshots;
 
-/// <summary>Fills a state with the messages of a snapshot or a split.</summary>
+/// <summary>Fills a state with the messages of a snapshot or of a split (a move of queues between Raft groups).</summary>
 /// <param name="state">The state.</param>
 internal sealed class StateBuilder(QueueState state)
 {
     /// <summary>
-    /// Adds a message from a snapshot, without its place among the ready ones. The caller has validated the fields.
+    /// Adds a message from a snapshot, without linking it into its queue's list of ready messages. The caller has validated the fields.
     /// </summary>
     /// <param name="queue">Its queue.</param>
     /// <param name="saved">Its fields.</param>
@@ -57,7 +57,7 @@ internal sealed class StateBuilder(QueueState state)
         state.Dirty.Add(queue);
     }
 
-    /// <summary>Takes a queue out of service.</summary>
+    /// <summary>Takes a queue out of service, because a split moves it away. Its timers stop.</summary>
     public void Close(LiveQueue queue)
     {
         Invariant.Check(queue is { IsServing: true, Lanes: null, Backlog: null });

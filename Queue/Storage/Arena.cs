@@ -34,7 +34,7 @@ internal sealed class Arena
 
     private Arena(List<byte[]> chunks) => _chunks = chunks;
 
-    /// <summary>Bytes of memory that it holds, used or not.</summary>
+    /// <summary>Bytes of memory that the arena holds, used or not.</summary>
     public long BytesHeld { get; private set; }
 
     /// <summary>The stored bytes, without the unused part of their blocks.</summary>
@@ -195,7 +195,7 @@ internal sealed class Arena
         /// <summary>Bytes of the blocks in use.</summary>
         public int Used { get; set; }
 
-        /// <summary>The start of the block that was freed last.</summary>
+        /// <summary>The start of the first block of the free list, which is the one freed last; -1 if that list is empty.</summary>
         public int Free { get; set; }
     }
 

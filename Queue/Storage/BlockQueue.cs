@@ -24,7 +24,7 @@ internal sealed class BlockQueue
     // The end of the last block in the newest page.
     private int _end;
 
-    /// <summary>Bytes of memory that it holds, used or not.</summary>
+    /// <summary>Bytes of memory that the pages take, used or not.</summary>
     public long BytesHeld { get; private set; }
 
     /// <summary>The bytes of the blocks.</summary>

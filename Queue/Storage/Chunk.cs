@@ -12,12 +12,12 @@ internal sealed class Chunk(int number)
     public readonly int Number = number;
 
     /// <summary>
-    /// The number of freezes before this chunk came into use, so that an older frozen copy ignores it. The largest number while it is
-    /// unused.
+    /// How many frozen copies of the payloads were made for snapshots before this chunk came into use, so that an older copy ignores the
+    /// chunk. <c>int.MaxValue</c> while the chunk is unused.
     /// </summary>
     public volatile int UsedSince = int.MaxValue;
 
-    /// <summary>Where the chunk is in the snapshot from which the machine was loaded; -1 if it is not there.</summary>
+    /// <summary>The chunk's byte position in the snapshot from which the state was loaded; -1 if it is not there.</summary>
     public long SnapshotPlace = -1;
 
     /// <summary>The content, if it is in memory.</summary>
@@ -25,7 +25,7 @@ internal sealed class Chunk(int number)
 
     /// <summary>
     /// The ranges of this chunk that the write-ahead log also holds, so that its file can refer to them. Null if there are none, and once
-    /// it has a file.
+    /// the chunk has a file.
     /// </summary>
     public List<LogExtent>? Logged;
 
@@ -47,7 +47,7 @@ internal sealed class Chunk(int number)
     /// <summary>Whether the chunk's file has failed a read. Then each record is read and verified alone, and compaction skips it.</summary>
     public volatile bool IsDamaged;
 
-    /// <summary>Whether the next <see cref="DamageSearch"/> looks at it.</summary>
+    /// <summary>Whether the next <see cref="DamageSearch"/> checks this chunk's payloads for damage.</summary>
     public bool IsSuspect;
 
     /// <summary>Whether the <see cref="DamageSearch"/> in progress looks at it.</summary>
@@ -58,7 +58,7 @@ internal sealed class Chunk(int number)
     /// </summary>
     public volatile bool IsUnread;
 
-    /// <summary>Bytes of all its records.</summary>
+    /// <summary>Bytes of all the chunk's records, including freed ones. A record is a payload with a header.</summary>
     public int Used;
 
     /// <summary>Bytes of the records that were not freed.</summary>
@@ -67,7 +67,7 @@ internal sealed class Chunk(int number)
     /// <summary>The chunk that was filled after this one, and is probably read after it.</summary>
     public Chunk? Next;
 
-    /// <summary>The chunk's handle in the list of the <see cref="ChunkCache"/>; 0 without <see cref="Bytes"/>.</summary>
+    /// <summary>The chunk's handle in the LRU list of the <see cref="ChunkCache"/>; 0 without <see cref="Bytes"/>.</summary>
     public int LruHandle;
 
     /// <summary>Whether the content can be read from a disk.</summary>

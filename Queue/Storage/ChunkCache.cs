@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// A write-back cache of chunks, which writes in the background. Beyond the configured size, it evicts the least recently used chunks to
-/// files. If a file cannot be written, its chunk stays in memory, and the write is retried later. Invariant: a chunk is in the LRU list if
-/// and only if it is in memory.
+/// A write-back cache of chunks of payloads, which writes in the background. Beyond the configured size, it evicts the least recently used
+/// chunks to files. If a file cannot be written, its chunk stays in memory, and the write is retried later. Invariant: a chunk is in the
+/// LRU list if and only if it is in memory.
 /// </summary>
 internal sealed class ChunkCache(PayloadOptions options) : IDisposable
 {
@@ -20,7 +20,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>The files; null if everything stays in memory.</summary>
     public IPayloadFiles? Files { get; } = options.Open?.Invoke();
 
-    /// <summary>The snapshot from which the machine was loaded; null if no chunk is there.</summary>
+    /// <summary>The snapshot from which the state was loaded; null if no chunk is stored in it.</summary>
     public IStoredBytes? Snapshot { get; set; }
 
     /// <summary>Bytes of memory that the chunks take.</summary>
@@ -33,8 +33,8 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     public Action? Damaged => options.Damaged;
 
     /// <summary>
-    /// The size to which the cache shrinks: an eighth of its maximum while nobody reads, as on followers. More memory would save no disk
-    /// read then: consumers start with the oldest chunks, which a growing backlog evicts anyway.
+    /// The size to which the cache shrinks: its maximum, or as little as an eighth of that while nobody reads, as on followers. More memory
+    /// would save no disk read then: consumers start with the oldest chunks, which a growing backlog evicts anyway.
     /// </summary>
     private long BytesWanted => _bytesSinceRead > UnreadBytesMax ? UnreadBytesMax : BytesMax;
 
@@ -89,7 +89,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>The bytes of the unused buffers that are kept for the next chunks.</summary>
     public long SpareBytes => _pages.SpareBytes;
 
-    /// <summary>Releases unused buffers, and evicts chunks if this machine's share of the memory has shrunk.</summary>
+    /// <summary>Releases unused buffers, and evicts chunks if this Raft group's share of the node's memory has shrunk.</summary>
     public void Trim(Chunk? filling)
     {
         BytesMax = Math.Min(BytesMax, options.CacheBytes);
@@ -98,7 +98,7 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         _spareExtents.Clear();
     }
 
-    /// <summary>Notes that the log has a copy of the last payload of a chunk.</summary>
+    /// <summary>Notes that the write-ahead log has a copy of the payload that was just added to a chunk.</summary>
     public void NoteLogged(Chunk chunk, in LogExtent extent) =>
         (chunk.Logged ??= _spareExtents.TryPop(out var spare) ? spare : []).Add(extent);
 
@@ -154,8 +154,10 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
         chunk.Bytes is not null
         || (chunk is { File: { } file, IsDamaged: false } && options.Prefetched?.Request(file, start, length, kind) == true);
 
-    /// <summary>Reads a range of a stored chunk whose file is damaged. Returns whether the file has it.</summary>
-    /// <exception cref="IOException">The disk fails in another way.</exception>
+    /// <summary>
+    /// Reads a range of a stored chunk whose file is damaged. It skips the file's checksum, and returns whether the file has that range.
+    /// </summary>
+    /// <exception cref="IOException">The disk fails in another way than by damage.</exception>
     public bool TryReadUnverified(Chunk chunk, int start, Memory<byte> destination)
     {
         Invariant.Check(start + destination.Length <= chunk.Used);

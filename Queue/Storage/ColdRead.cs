@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// A range of a file that a query or a command needs, and that no cache has. The state machine's caller fetches the range, and then repeats
-/// its call.
+/// A range of a file that a query or a command needs, and that no cache has. The caller of <c>QueueMachine</c> fetches the range, and then
+/// repeats its call.
 /// </summary>
 internal sealed class ColdRead(IStoredBytes file, long position, int length)
 {
@@ -33,7 +33,7 @@ internal sealed class ColdRead(IStoredBytes file, long position, int length)
         }
     }
 
-    /// <summary>Reads the range if that needs no wait.</summary>
+    /// <summary>Reads the range if that needs no wait for the disk, and returns whether it did.</summary>
     public bool TryFetchCached()
     {
         var bytes = ByteArrays.Rent(length);

@@ -4,9 +4,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// The parts of the indexes that have left memory: pages of messages, leaves of keys and dedupe keys. Each replica decides alone what is
-/// here, and no snapshot refers to these files. Each item is a block, and block numbers start at 1. Invariant: a number is free if and only
-/// if its entry has no payload location.
+/// Stores on disk the pieces of the indexes that were evicted from memory: pages of messages, leaves of keys and dedupe keys. Each replica
+/// decides alone what is here, and no snapshot refers to these files. Each item is a block, and block numbers start at 1. Invariant: a
+/// number is free if and only if its entry has no payload location.
 /// </summary>
 internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposable
 {
@@ -60,7 +60,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
         (entry, _free) = (new(default, 0, _free), number);
     }
 
-    /// <summary>Empties sparse chunks, at least as fast as blocks were added.</summary>
+    /// <summary>Empties sparse chunks (the units in which blocks are written to files), at least as fast as blocks were added.</summary>
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
     {
@@ -119,7 +119,7 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
         }
         catch (IOException)
         {
-            // The chunk is marked as damaged. The machine can continue until a command needs one of its blocks.
+            // The chunk is marked as damaged. The replica can continue until a command needs one of its blocks.
             _payloads.Suspect(chunk, isDamaged: true);
         }
     }

@@ -1,6 +1,6 @@
 namespace Wetware.Queue.Storage;
 
-/// <summary>One record is damaged. Its neighbours and the disk may be fine.</summary>
+/// <summary>The stored record of one payload is damaged. Its neighbours and the disk may be fine.</summary>
 internal sealed class DamagedRecordException(DamagedRecord record) : IOException(Describe(record))
 {
     public DamagedRecord Record { get; } = record;

@@ -3,9 +3,9 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// A frozen view of all payloads, which one thread at a time can read until it is released. Stored chunks are read from the disk, with a
-/// read-ahead that grows while the reads are sequential. Invariant: a stored chunk keeps its place and its length until the release, so
-/// only the other chunks need a record here.
+/// A frozen view of all payloads, which one thread at a time can read until it is released. Stored chunks (those with a copy on disk) are
+/// read from there, with a read-ahead that grows while the reads are sequential. Invariant: a stored chunk keeps its place and its length
+/// until the release, so this view has to remember the content and length of only the other chunks.
 /// </summary>
 internal sealed class FrozenPayloads
 {
@@ -21,7 +21,7 @@ internal sealed class FrozenPayloads
     private int _until;
 
     /// <param name="chunks">All chunks.</param>
-    /// <param name="number">The number of earlier copies.</param>
+    /// <param name="number">How many frozen views were made before this one.</param>
     /// <param name="filling">The chunk that can still grow.</param>
     /// <param name="cache">Has the chunks that are on no disk yet.</param>
     /// <param name="isLarge">Whether a snapshot should refer to whole chunks.</param>
@@ -52,7 +52,7 @@ internal sealed class FrozenPayloads
     /// <param name="output">The snapshot; null if it can have no parts.</param>
     /// <param name="appended">Receives the name and the length of each appended chunk.</param>
     /// <param name="usesLabels">Whether the snapshot names chunks by their labels. Otherwise, it counts them from 1 on.</param>
-    /// <returns>For each chunk, its name in the snapshot; 0 if it was not appended.</returns>
+    /// <returns>For each chunk, its name (numeric id) in the snapshot; 0 if it was not appended.</returns>
     /// <exception cref="IOException">A chunk cannot be read or written.</exception>
     public uint[] WriteChunks(IPartWriter? output, List<(uint Name, int Bytes)> appended, bool usesLabels)
     {
@@ -117,7 +117,7 @@ internal sealed class FrozenPayloads
             : throw new DamagedRecordException(new(queue, offset, place, PayloadHealth.Damaged));
     }
 
-    /// <summary>Lets the machine use the memory of the chunks again.</summary>
+    /// <summary>Lets the payload store use the memory of the chunks again.</summary>
     public void Release()
     {
         foreach (var chunk in _unstored.Keys)

@@ -6,7 +6,7 @@ namespace Wetware.Queue.Storage;
 /// </summary>
 internal interface IBlockStore
 {
-    /// <summary>Stores a copy of at least one byte, and returns its number.</summary>
+    /// <summary>Stores a copy of <c>bytes</c>, which must not be empty, as a new block. Returns the block's number.</summary>
     uint Add(ReadOnlySpan<byte> bytes);
 
     /// <summary>A block. Valid until the next block or payload is read, added or freed.</summary>

@@ -14,7 +14,7 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
     /// <summary>The maximum number of unused buffers that are kept for reuse. Further ones are left to the garbage collector.</summary>
     private const int SpareMax = 4;
 
-    /// <summary>The size from which a buffer is in the large object heap, where garbage stays until a full collection.</summary>
+    /// <summary>The size in bytes from which a buffer is in the large object heap, where garbage stays until a full collection.</summary>
     private const int LargeBytesMin = 85_000;
 
     /// <summary>The maximum number of weak references to large buffers that were left to the garbage collector.</summary>
@@ -23,8 +23,8 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
     private readonly Stack<byte[]> _spare = new(SpareMax);
 
     /// <summary>
-    /// Weak references to large buffers beyond the spares. A trimmed stream frees many at once and soon needs as many, so those that were
-    /// not collected yet are reused.
+    /// Weak references to large buffers beyond the spares. A queue that drops many old messages at once frees many buffers and soon needs
+    /// as many, so those that were not collected yet are reused.
     /// </summary>
     private readonly Stack<WeakReference<byte[]>> _released = new();
     private Entry[] _entries = new Entry[1];
@@ -85,7 +85,9 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
         }
     }
 
-    /// <summary>A buffer of at least the usual size. Its content is undefined.</summary>
+    /// <summary>
+    /// Returns a buffer with at least <c>bytes</c> bytes, and no smaller than the reused buffers. Its content is undefined.
+    /// </summary>
     public byte[] Rent(int bytes) =>
         bytes <= bufferBytes && TakeSpare() is { } spare ? spare : GC.AllocateUninitializedArray<byte>(Math.Max(bufferBytes, bytes));
 

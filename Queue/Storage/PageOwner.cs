@@ -2,13 +2,14 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Storage;
 
-/// <summary>Tracks which pages a structure shares with a frozen copy of itself. It must not change those.</summary>
+/// <summary>Tracks which pages a structure shares with a frozen copy of itself. The structure must not change those pages.</summary>
 internal sealed class PageOwner
 {
     private int _sharedUntil;
 
     /// <summary>
-    /// The epoch that new pages get. Each freeze increments it, so pages with an older epoch are shared with the frozen copy.
+    /// The epoch that new pages get. Each freeze increments it, so pages with an older epoch are shared with the frozen copy until that
+    /// copy is released.
     /// </summary>
     public int Epoch { get; private set; } = 1;
 

@@ -16,7 +16,7 @@ internal sealed class PagedArray<T>
     private Page[] _pages;
     private int _pagesEpoch = 1;
 
-    /// <param name="length">A multiple of the length of a page.</param>
+    /// <param name="length">The initial number of elements, a multiple of <c>PageLength</c>.</param>
     public PagedArray(int length)
     {
         (_owner, _pages) = (new PageOwner(), []);
@@ -61,7 +61,7 @@ internal sealed class PagedArray<T>
         return ref Own(place);
     }
 
-    /// <summary>Appends cleared pages.</summary>
+    /// <summary>Appends cleared pages until the array has <c>length</c> elements.</summary>
     public void Grow(int length)
     {
         Invariant.Check(length % PageLength == 0 && length >= Length);

@@ -1,6 +1,6 @@
 namespace Wetware.Queue.Storage;
 
-/// <summary>What this replica has of a payload. It is not replicated state.</summary>
+/// <summary>The condition of this replica's copy of a payload. It is not replicated state.</summary>
 internal enum PayloadHealth
 {
     /// <summary>The bytes match their hash.</summary>

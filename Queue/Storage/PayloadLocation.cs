@@ -15,7 +15,7 @@ internal readonly struct PayloadLocation
     /// <param name="chunk">The number of the chunk.</param>
     /// <param name="start">The position of the record in the chunk, a multiple of <see cref="PayloadRecord.Alignment"/>.</param>
     /// <param name="length">Bytes of the payload, at least one.</param>
-    /// <param name="hasHeaders">Whether it starts with headers.</param>
+    /// <param name="hasHeaders">Whether the payload starts with the headers of its message.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public PayloadLocation(int chunk, int start, int length, bool hasHeaders)
     {

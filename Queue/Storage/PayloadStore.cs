@@ -36,7 +36,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>The bytes of all records, also of freed ones whose chunk is still needed.</summary>
     private long _recordBytes;
 
-    /// <summary>The bytes of all live records: the payloads with their headers and padding.</summary>
+    /// <summary>The bytes of all live records: the payloads with their record headers and padding.</summary>
     public long BytesStored { get; private set; }
 
     /// <summary>Bytes of memory that the payloads take.</summary>
@@ -111,7 +111,9 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         return chunk;
     }
 
-    /// <summary>Counts records of a chunk from <see cref="AddChunk"/> as in use. Their bytes include headers and padding.</summary>
+    /// <summary>
+    /// Counts records of a chunk from <see cref="AddChunk"/> as in use. <c>recordBytes</c> includes record headers and padding.
+    /// </summary>
     public void Claim(Chunk chunk, int recordBytes, int payloadBytes)
     {
         Invariant.Check(payloadBytes < recordBytes && chunk.Live + recordBytes <= chunk.Used);
@@ -121,7 +123,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>Adds a payload whose record is in the attached snapshot, after the records that were added before.</summary>
     /// <param name="position">The position of its record in the snapshot.</param>
     /// <param name="length">Bytes of the payload.</param>
-    /// <param name="hasHeaders">Whether it starts with headers.</param>
+    /// <param name="hasHeaders">Whether the payload starts with the headers of its message.</param>
     public PayloadLocation AddStored(long position, int length, bool hasHeaders)
     {
         if (length == 0)
@@ -176,8 +178,9 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         _cache.NoteWrite(chunk);
 
         // If the payload lies inside the command, the write-ahead log has it already, and the chunk's file need not store it again. For a
-        // command at byte 4,144 of segment 3 with a payload at its byte 100, the chunk notes "segment 3, byte 4,244". Values and blocks are
-        // always copied: they are read one by one, and each read would have to go through the chunk's extent map.
+        // command at byte 4,144 of segment 3 with a payload at its byte 100, the chunk notes "segment 3, byte 4,244". Values of keys and
+        // blocks are always copied: they are read one by one, and each read would have to go through the chunk's map of references into the
+        // log.
         if (
             queue > 0
             && Applying.Position.IsKnown
@@ -191,7 +194,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         return place;
     }
 
-    /// <summary>Marks the payload that was just added as lost.</summary>
+    /// <summary>Marks the payload that was just added as lost: its bytes are known to be wrong, so reads of it fail.</summary>
     public void MarkLost(PayloadLocation place)
     {
         var chunk = _chunks[place.Chunk];
@@ -203,7 +206,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
     /// <summary>A payload. Valid until the next call of any method.</summary>
     /// <exception cref="DamagedRecordException">It is damaged.</exception>
-    /// <exception cref="IOException">The disk fails in another way.</exception>
+    /// <exception cref="IOException">The disk fails in another way than by damage.</exception>
     public ReadOnlySpan<byte> Read(scoped in Message message, int queue, ulong offset) =>
         Inspect(message, queue, offset, out var payload) is not PayloadHealth.Sound and var health
             ? throw new DamagedRecordException(new(queue, offset, message.Payload, health))
@@ -476,7 +479,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     private Chunk BeginChunk(int bytes)
     {
         var (before, chunk) = (_filling, _chunks.Take());
-        // A large payload has a chunk of its own. So every full chunk is at least half used.
+        // A record larger than half a chunk gets a chunk of its own. So every chunk that is no longer being filled is at least half used.
         if (bytes <= options.ChunkBytes / 2)
         {
             _filling = chunk;

@@ -15,8 +15,8 @@ internal sealed class PrefetchBuffer
     private const int ActiveCommands = 32 << 10;
 
     /// <summary>
-    /// The maximum prefetched bytes for one command: enough for a full batch of keys, each in another leaf. The command reads the rest
-    /// itself.
+    /// The maximum prefetched bytes for one command: enough for a full batch of keys, each in another leaf. The command reads anything
+    /// beyond that from the disk while it is applied.
     /// </summary>
     private const int BytesMax = 8 << 20;
 
@@ -37,7 +37,8 @@ internal sealed class PrefetchBuffer
     public bool IsActive => _commands < _activeUntil && _rounds < RoundsMax;
 
     /// <summary>
-    /// Whether a single record was recently missing from the system's cache. Only then is it worth looking up each key in advance.
+    /// Whether a single record was recently missing from the operating system's page cache. Only then is it worth looking up each key in
+    /// advance.
     /// </summary>
     public bool WantsBlocks => _commands < _blocksUntil;
 
@@ -75,7 +76,7 @@ internal sealed class PrefetchBuffer
         return missing;
     }
 
-    /// <summary>Reads from this buffer or the page cache. Returns false if the caller must wait for the disk.</summary>
+    /// <summary>Reads from this buffer or the operating system's page cache. Returns false if the caller must wait for the disk.</summary>
     public bool TryRead(IStoredBytes file, int position, Span<byte> destination, ReadKind kind)
     {
         var read = _reads.GetValueOrDefault((file, position, destination.Length));

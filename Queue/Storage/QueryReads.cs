@@ -2,7 +2,7 @@ using Wetware.Core;
 
 namespace Wetware.Queue.Storage;
 
-/// <summary>Keeps the query that a machine is answering from waiting for the disk.</summary>
+/// <summary>Keeps the query that a <c>QueueMachine</c> is answering from waiting for the disk.</summary>
 internal sealed class QueryReads
 {
     /// <summary>The ranges that the caller has fetched for the current query; null while reads are allowed to block.</summary>

@@ -2,9 +2,9 @@ namespace Wetware.Queue.Storage;
 
 internal enum ReadKind
 {
-    /// <summary>One record, which the page cache can provide without a wait.</summary>
+    /// <summary>A read of one stored payload or block, which the operating system's page cache may provide without a wait.</summary>
     Block,
 
-    /// <summary>A whole file, which another thread reads and verifies.</summary>
+    /// <summary>A read of a whole file of payloads, which another thread reads and verifies.</summary>
     Chunk,
 }

@@ -50,7 +50,7 @@ internal sealed class SlabAllocator(int cellBytes)
         return cell;
     }
 
-    /// <summary>Frees a cell. Freeing the last cell in use releases all pages.</summary>
+    /// <summary>Frees a cell. Freeing the last cell in use releases all pages but the first.</summary>
     public void Free(int cell)
     {
         (_owner.IsShared(_links[cell].Epoch) ? _retired : _free).Push(cell);
