@@ -30,7 +30,10 @@ public record RuntimeOptions
     /// <summary>The version of this build, which clients can query.</summary>
     public static string Version => WetwareTelemetry.Version;
 
-    /// <summary>The build that the node reports, and the levels at which it runs. Tests set it to simulate other releases.</summary>
+    /// <summary>
+    /// The build that the node reports, and the cluster levels (versions of the replicated behaviour) that it supports. Tests set it to
+    /// simulate other releases.
+    /// </summary>
     internal Protocol.Release Release { get; init; } = Protocol.Release.Current with { LevelMax = Protocol.ClusterLevel.Implemented };
 
     /// <inheritdoc cref="Client.Net.Dialer.Network"/>
@@ -89,7 +92,10 @@ public record RuntimeOptions
     )]
     public IReadOnlyList<string> Advertise { get; init; } = [];
 
-    /// <summary>The multiaddrs of peers to join. Without any, and with an empty data folder, the node founds a new cluster.</summary>
+    /// <summary>
+    /// The multiaddrs of peers to join. Without any, a node with an empty data folder founds a new cluster, unless it finds one through
+    /// <c>Discover</c> or its former members find it.
+    /// </summary>
     [Setting(
         "Address of a peer to join: host:port or a multiaddr. Without any, a node with an empty data folder founds a new cluster. Repeat for several.",
         "-j",
@@ -99,9 +105,9 @@ public record RuntimeOptions
 
     /// <summary>
     /// The number of nodes that found the cluster together, so that all can have the same options. A node with an empty data folder asks
-    /// all addresses of <see cref="Join"/>, which can include its own, and all addresses of each name. If one of those nodes has a cluster,
-    /// it joins that cluster. Otherwise, the nodes elect a founder once at least this many are running, and they are more than half of the
-    /// listed nodes. Zero turns that off.
+    /// all addresses of <see cref="Join"/>, which can include its own, and all addresses of each DNS name there. If one of those nodes has
+    /// a cluster, it joins that cluster. Otherwise, the nodes elect a founder once at least this many are running, and they are more than
+    /// half of the listed nodes. With zero, there is no election, and a node with addresses to join never founds a cluster.
     /// </summary>
     [Setting(
         "Number of nodes that found the cluster together. All can then have the same --join: the addresses of all, or one DNS name for "
@@ -113,9 +119,9 @@ public record RuntimeOptions
 
     /// <summary>
     /// Where to search for peers, in the syntax of <c>Wetware.Membership.Boot.BootTarget</c>: <c>lan</c>, a multicast group to survey
-    /// (<c>/ip4/228.8.8.8/udp/8822/multicast/lo</c>, with <c>/survey</c> at the end to ask the nearest peers first), a network to crawl
-    /// (<c>/ip4/10.0.1.0/udp/8822/cidr/24</c>), a port to ask, or any port with 0 (<c>/ip4/127.0.0.1/udp/0</c>), or a peer to dial. A node
-    /// with an empty data folder joins the cluster that it finds, or founds one if it finds none.
+    /// (<c>/ip4/228.8.8.8/udp/8822/multicast/lo</c>, with <c>/survey</c> at the end to ask the nearest peers first), a network to scan
+    /// (<c>/ip4/10.0.1.0/udp/8822/cidr/24</c>), a UDP port to ask, where 0 stands for any port (<c>/ip4/127.0.0.1/udp/0</c>), or a peer to
+    /// dial. A node with an empty data folder joins the cluster that it finds, or founds one if it finds none.
     /// </summary>
     [Setting(
         "Where to search for peers. Joins the cluster that it finds, or founds one if there is none. Without a value, on this machine. "
@@ -135,8 +141,8 @@ public record RuntimeOptions
     public string DataFolder { get; init; } = "ww-data";
 
     /// <summary>
-    /// The file with the node's private key, in PEM. Created if it does not exist; <c>identity.pem</c> in the data folder if null. No other
-    /// user can have access to it.
+    /// The file with the node's private key, in PEM. Created if it does not exist; <c>identity.pem</c> in the data folder if null. Other
+    /// users must not have access to it.
     /// </summary>
     [Setting(
         "File with the node's private key. Created if it does not exist. Default: identity.pem in the data folder.",
@@ -151,8 +157,8 @@ public record RuntimeOptions
     public KeyKind KeyType { get; init; } = KeyKind.Ecdsa;
 
     /// <summary>
-    /// The implementation of this node's keys, key agreement and TLS. Its peers and clients may use another one. Signed records of others
-    /// are always verified by <see cref="CryptoProvider.Auto"/>.
+    /// The implementation of this node's keys, key agreement and TLS. Its peers and clients can use another implementation. Signed records
+    /// of others are always verified by <see cref="CryptoProvider.Auto"/>.
     /// </summary>
     [Setting(
         "Provider of keys and TLS: the operating system or managed code. Auto is system on Linux, and managed elsewhere.",
@@ -193,17 +199,17 @@ public record RuntimeOptions
     public string? PolicyFile { get; init; }
 
     /// <summary>
-    /// Confirms that every machine that can reach the node may join the cluster. <c>ww start</c> requires it if other machines can reach
-    /// the node, and neither <see cref="Authority"/> nor <see cref="Allow"/> is set. Every node requires it to start without them if its
-    /// data folder belongs to a closed cluster.
+    /// Confirms that every host that can reach the node is allowed to join the cluster. <c>ww start</c> requires this option if other hosts
+    /// can reach the node, and neither <see cref="Authority"/> nor <see cref="Allow"/> is set. Any node, embedded or not, also requires it
+    /// to start without those two options if its data folder belongs to a closed cluster: one that used either of them.
     /// </summary>
     [Setting("Accept every machine that can reach this node as a member. For protected networks. Reopens a closed cluster.")]
     public bool Open { get; init; }
 
     /// <summary>
-    /// Confirms that the node runs without a protection that its data folder remembers: <c>authority</c> (for an allow list, or an
-    /// unrelated authority), <c>policy</c> (<see cref="PolicyFile"/> or <see cref="SessionPolicy"/>) or <c>http-login</c>. One start
-    /// with it is enough. Only <see cref="Open"/> reopens a closed cluster.
+    /// Confirms that the node runs without a protection that its data folder remembers: <c>authority</c> (to replace the authority by an
+    /// allow list, or by an unrelated authority), <c>policy</c> (<see cref="PolicyFile"/> or <see cref="SessionPolicy"/>) or
+    /// <c>http-login</c>. The confirmation is needed for one start only. Only <see cref="Open"/> reopens a closed cluster.
     /// </summary>
     [Setting(
         "Start without a protection that the data folder remembers: authority, policy or http-login. Repeat for several.",
@@ -214,11 +220,16 @@ public record RuntimeOptions
     /// <summary>Whether the HTTP port of <c>ww start</c> asks for tokens; null if there is no HTTP port.</summary>
     internal bool? HasHttpLogin { get; init; }
 
-    /// <summary>Labels for queries. Keys must not contain '='.</summary>
+    /// <summary>
+    /// Labels of this node, by which queries of the routing table, such as <c>ww ls</c>, can select it. Keys must not contain '='.
+    /// </summary>
     [Setting("Label for queries. Repeat for several.", "-m")]
     public IReadOnlyDictionary<string, string> Meta { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>How long a heartbeat of this node is valid. It is renewed well before that.</summary>
+    /// <summary>
+    /// How long a gossip heartbeat of this node is valid. The node renews it well before it expires. If it expires, other nodes drop this
+    /// node from their routing tables.
+    /// </summary>
     [Setting(
         "How long a heartbeat of this node is valid. A dead node is removed from the routing table after this time.",
         Min = "1s",
@@ -240,14 +251,17 @@ public record RuntimeOptions
     [Setting("Ticks between two heartbeats of a leader.", Min = "1", Max = "1000")]
     public int HeartbeatTicks { get; init; } = 2;
 
-    /// <summary>The number of applied entries after which the state machine is stored as a snapshot and the log is compacted.</summary>
+    /// <summary>
+    /// The number of applied entries after which a group's replicated state is stored as a snapshot and its log is compacted. The snapshot
+    /// can come later if the log is small in comparison with the state.
+    /// </summary>
     [Setting("Applied log entries after which a snapshot is stored and the log is compacted.", Min = "1")]
     public ulong SnapshotEntries { get; init; } = 100_000;
 
     /// <summary>
     /// The rate at which this node sends snapshots, in bytes per second, for all members together, so that capacity remains for everything
-    /// else. The default is half of a gigabit link. Below 1 MiB per second, the leader may compact its log past a snapshot before that
-    /// snapshot has arrived.
+    /// else. The default is half of a gigabit link. The minimum is 1 MiB per second, because at a lower rate the leader could compact its
+    /// log past a snapshot before that snapshot has arrived.
     /// </summary>
     [Setting(
         "Rate at which this node sends snapshots, in bytes per second, for all members together, and for all backups together.",
@@ -271,7 +285,7 @@ public record RuntimeOptions
     [Setting("Force garbage collections in the whole process to return memory to the system. On by default in 'ww start'.")]
     public bool TrimHeap { get; init; }
 
-    /// <summary>The parts of <see cref="MemoryBudgetBytes"/>.</summary>
+    /// <summary>How <see cref="MemoryBudgetBytes"/> is divided among the parts of the node.</summary>
     internal MemoryBudget Budget => MemoryBudget.Of(MemoryBudgetBytes);
 
     /// <summary>
@@ -304,7 +318,7 @@ public record RuntimeOptions
     [Setting("Rate at which the scrubber reads, in bytes per second.", Min = "64KiB", Max = "1TiB")]
     public long ScrubBytesPerSecond { get; init; } = 8 << 20;
 
-    /// <summary>How long to wait for a proposal before its outcome is reported as unknown.</summary>
+    /// <summary>How long to wait for a write (a Raft proposal) before its outcome is reported as unknown.</summary>
     [Setting("How long to wait for a write before its outcome is reported as unknown.", Min = "1ms", Max = "1h")]
     public TimeSpan ProposalTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -313,7 +327,7 @@ public record RuntimeOptions
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long a node that was never a member tries to reach the configured peers if none of them answers, as on a busy machine. Each
+    /// How long a node that was never a member tries to reach the configured peers if none of them answers, as on a busy host. Each
     /// attempt has a longer timeout than the last, starting with <see cref="DialTimeout"/>. If the connections are refused, the node gives
     /// up, unless members find it within <see cref="FoundAfter"/>, as they do if it is a former member that lost its disk.
     /// </summary>
@@ -327,8 +341,9 @@ public record RuntimeOptions
 
     /// <summary>
     /// How long a node with an empty data folder waits for members of an older cluster before it founds a new one. If the node lost its
-    /// disk, they find it within this time, and it joins them. Not used without a permanent address, or with <see cref="Join"/> or <see
-    /// cref="Discover"/>.
+    /// disk, they find it within this time, and it joins them. The node does not wait if it has no permanent address, or searches with
+    /// <see cref="Discover"/>. With <see cref="Join"/>, it waits this long before it votes for a founder (see <c>ExpectedNodes</c>), or
+    /// before it gives up on peers that refuse the connection.
     /// </summary>
     [Setting(
         "How long a node with an empty data folder waits for members of an older cluster before it founds a new one.",
@@ -339,32 +354,36 @@ public record RuntimeOptions
 
     /// <summary>
     /// How long a voter can be silent before a learner replaces it permanently. If the voter returns, it is a learner. The leader's value
-    /// applies. It must be longer than a restart of a machine.
+    /// applies. It must be longer than a reboot of a host.
     /// </summary>
     [Setting("How long a voter can be silent before a learner replaces it. The leader's value applies.", Min = "2s", Max = "365d")]
     public TimeSpan ReplaceDeadAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// How long a graceful stop can take before connections are closed. With <c>AddWetware</c>, the handover of votes has the host's
-    /// shutdown timeout instead.
+    /// How long a graceful stop can take before connections are closed. With <c>AddWetware</c>, the handover of this node's Raft votes to
+    /// other members is limited by the .NET host's shutdown timeout instead.
     /// </summary>
     [Setting("How long a graceful stop can take before connections are closed.", Min = "0s", Max = "1h")]
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Whether a graceful stop leaves the cluster for good, for hosts whose disk does not survive them. Other members take the votes and
+    /// Whether a graceful stop leaves the cluster for good, for hosts whose disk is lost when they stop. Other members take the votes and
     /// replicas of this node, and a group without a substitute continues with fewer voters. The last voter stays a member.
     /// </summary>
     [Setting("Leave the cluster for good at a graceful stop, for hosts without stable disks.")]
     public bool LeaveOnStop { get; init; }
 
-    /// <summary>Whether this node takes part in the Raft groups. Without a vote, it still gossips, answers queries and crawls.</summary>
+    /// <summary>
+    /// Whether this node can become a Raft voter. If false, a node that joins stays a learner of group 1, and gets no replica of other
+    /// groups. It still gossips, answers queries and crawls.
+    /// </summary>
     [Setting("Take part in consensus. A node that joins with --votes=false gossips, answers queries and crawls only.")]
     public bool Votes { get; init; } = true;
 
     /// <summary>
-    /// Decides which services each account is granted. By default, every account gets all services, which suits a network that is protected
-    /// in another way.
+    /// Decides which services each account is granted. With the default value, the cluster's policy or <c>PolicyFile</c> decides if
+    /// <c>Authority</c> or <c>Allow</c> is set. Otherwise every account gets all services, which suits a network that is protected in
+    /// another way.
     /// </summary>
     public ISessionPolicy SessionPolicy { get; init; } = SessionPolicies.AllowAll;
 
@@ -384,7 +403,7 @@ public record RuntimeOptions
     /// <summary>The modules that start before <see cref="Modules"/>.</summary>
     internal virtual IEnumerable<IWetwareModule> BundledModules => [];
 
-    /// <summary>The options of this record that can be given as text.</summary>
+    /// <summary>The options of this record that can be given as text: by flags, environment variables or configuration.</summary>
     internal virtual IReadOnlyList<Setting> TextSettings => s_settings.Value;
 
     /// <summary>Converts a data folder of a format that only <c>Wetware.Host</c> reads, before the node opens it.</summary>

@@ -18,8 +18,9 @@ namespace Wetware.Host;
 /// </summary>
 /// <remarks>
 /// It has membership, queues, keys, locks, blobs and state machines, and the <see cref="RuntimeOptions.Modules"/> of its options.
-/// The node of a .NET host exists before the host starts it, and stays valid when it restarts. Before the start, its asynchronous
-/// members wait, and those that describe it throw <see cref="InvalidOperationException"/>.
+/// In a .NET generic host, this object exists before the host starts the node, and stays valid when the node restarts. Before the start,
+/// its asynchronous members wait, and the properties that describe the node, such as <c>Peer</c>, throw
+/// <see cref="InvalidOperationException"/>.
 /// </remarks>
 public class WetwareRuntime : IAsyncDisposable
 {
@@ -37,7 +38,7 @@ public class WetwareRuntime : IAsyncDisposable
     /// <summary>The id of this run of the node. Each start has a new one.</summary>
     public ServerId Server => _supervisor.Run.Server;
 
-    /// <summary>The addresses where it can be dialed.</summary>
+    /// <summary>The addresses where this node can be dialed.</summary>
     public IReadOnlyList<Multiaddr> Addresses => _supervisor.Run.Addresses;
 
     /// <summary>
@@ -47,8 +48,8 @@ public class WetwareRuntime : IAsyncDisposable
     public WetwareSession Session { get; }
 
     /// <summary>
-    /// Completes when the node has stopped. Fails if it stopped by itself: with <see cref="RestartException"/> if a new node can start at
-    /// once with the same options.
+    /// Completes when the node has stopped. Fails if the node stopped by itself. The exception is a <see cref="RestartException"/> if a new
+    /// node can start at once with the same options.
     /// </summary>
     public Task Completion => _supervisor.Completion;
 
@@ -60,10 +61,12 @@ public class WetwareRuntime : IAsyncDisposable
     /// </summary>
     public Task GroupsChanged => _supervisor.OrNextRun(static run => run.Consensus.Loop.Groups.Changed);
 
-    /// <summary>Completes when the known members of the cluster change. Use it like <see cref="GroupsChanged"/>.</summary>
+    /// <summary>
+    /// Completes when the routing table changes: the running nodes that this node knows by gossip. Use it like <see cref="GroupsChanged"/>.
+    /// </summary>
     public Task MembersChanged => _supervisor.OrNextRun(static run => run.MembersChanged);
 
-    /// <summary>Checks requests to the HTTP API of an application.</summary>
+    /// <summary>Checks the bearer tokens of requests to an application's own HTTP API.</summary>
     public BearerTokens Tokens => new(_supervisor);
 
     /// <summary>What is wrong with this node now, or worth knowing. Reading it never waits, and works before the start too.</summary>
@@ -100,8 +103,9 @@ public class WetwareRuntime : IAsyncDisposable
     ) => CreateAndStartAsync(static supervisor => new WetwareRuntime(supervisor), options, logs, cancellationToken);
 
     /// <summary>
-    /// Returns when every group knows its leader and has applied everything that the leader had at their first contact. Until then,
-    /// commands wait, and queries may find no majority. A rollout must wait for <see cref="IsReady"/> instead.
+    /// Returns when this node's replica of each group in <c>Groups</c> knows its leader, and has applied everything that the leader had
+    /// when the replica first heard from it. Until then, commands wait, and queries may find no majority. A rollout must wait for
+    /// <see cref="IsReady"/> instead.
     /// </summary>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public async Task WhenReadyAsync(CancellationToken cancellationToken = default)
@@ -134,7 +138,7 @@ public class WetwareRuntime : IAsyncDisposable
     /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="WetwareException">
-    /// The machine is not registered, has another class, or its replica cannot answer for a minute.
+    /// The machine is not registered, is not a <c>TMachine</c>, or its replica cannot answer for a minute.
     /// </exception>
     public Task<TResult> ReadMachineAsync<TMachine, TResult>(
         string name,

@@ -15,7 +15,7 @@ namespace Wetware.Host.Access;
 /// <param name="book">Receives the statements of the authority.</param>
 /// <param name="policy">Receives the policy.</param>
 /// <param name="policies">The policy in this node's replica.</param>
-/// <param name="isReady">Returns whether that replica is up to date.</param>
+/// <param name="isReady">Returns whether this node's replica is up to date.</param>
 internal sealed class AdmissionCopy(
     ClusterAdmission admission,
     RevocationBook book,
@@ -32,7 +32,10 @@ internal sealed class AdmissionCopy(
     /// </summary>
     private const int SourcesMax = 1_024;
 
-    /// <summary>How many statements each node has given to this one.</summary>
+    /// <summary>
+    /// How many statements this node has fetched from each other node: the position of the next request. It is counted separately for the
+    /// time in which that node is not admitted, because some of its statements are skipped then.
+    /// </summary>
     private readonly ConcurrentDictionary<(PeerId Peer, bool IsMember), uint> _copied = new();
 
     /// <summary>Whether there is nothing to copy, because every peer belongs to the cluster.</summary>
@@ -74,7 +77,7 @@ internal sealed class AdmissionCopy(
     /// <summary>Drops the policy that was copied from another node. Called once this node's own replica is up to date.</summary>
     public void Withdraw() => policy.Offer(null);
 
-    /// <returns>Whether there may be more.</returns>
+    /// <returns>Whether the other node may have more statements.</returns>
     private async Task<bool> CopyPageAsync(RemoteNode other, CancellationToken limit)
     {
         var source = (other.Peer, IsMember: admission.Refuse(other.Peer, default, asNode: true) is null);
@@ -98,8 +101,8 @@ internal sealed class AdmissionCopy(
     }
 
     /// <summary>
-    /// Accepts a page of statements, and returns their number. From a node that is not admitted, it takes no policy, and only
-    /// statements signed by a known key of the authority.
+    /// Accepts a page of statements, and returns their number, including the skipped ones. From a node that is not admitted, it takes no
+    /// policy, and only statements signed by a known key of the authority.
     /// </summary>
     private int Take(Results.Reader results, bool isMember)
     {

@@ -7,8 +7,9 @@ using Wetware.Host.Platform.Net;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// Reads new revocations, certificates and the policy every second. Then it closes the connections of peers that no longer belong to the
-/// cluster, or whose rights have changed, and revokes the capabilities that their sessions passed to others.
+/// Reads new revocations, certificates and the policy from this node's replica, in one round every second. Then it closes the connections
+/// of peers that no longer belong to the cluster, or whose rights have changed, and revokes the capabilities that their sessions passed to
+/// others.
 /// </summary>
 /// <param name="admission">Decides which peers belong to the cluster.</param>
 /// <param name="book">The revocations.</param>
@@ -36,14 +37,14 @@ internal sealed class AdmissionWatch(
 )
 {
     /// <summary>
-    /// The number of rounds with a short pause, ten seconds in all. A starting node refuses peers until it has read their renewed
-    /// certificates.
+    /// The maximum number of rounds with a short pause while a starting node waits for the replicated certificates: ten seconds in all.
+    /// Until it has read them, it refuses peers whose certificates have expired and were renewed there.
     /// </summary>
     private const int UrgentRoundsMax = 200;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The pause while clients of a new node wait for the policy.</summary>
+    /// <summary>The short pause between rounds, while a starting node waits for the policy or the replicated certificates.</summary>
     private static readonly TimeSpan s_pauseAtFirst = TimeSpan.FromMilliseconds(50);
 
     private readonly LogThrottle _failures = new(linesAtOnce: 1, secondsEach: 60, time);
@@ -90,8 +91,8 @@ internal sealed class AdmissionWatch(
         }
         catch (Exception failure) when (failure is TimeoutException or WetwareException { Reason: FailureReason.Unavailable })
         {
-            // This node's consensus is busy or has stopped, which it reports itself. Save anyway: a read that timed out in an earlier round
-            // may have completed since.
+            // This node's Raft loop is busy or has stopped, which is reported elsewhere. Save anyway: a read that timed out in an earlier
+            // round may have completed since.
             Save();
         }
         finally
@@ -125,7 +126,7 @@ internal sealed class AdmissionWatch(
     {
         policy.Save();
 
-        // Statements are never removed, so their number tells whether there are new ones.
+        // The authority's statements (revocations and successor keys) are never removed, so their number tells whether there are new ones.
         var known = admission.Authorities.Statements;
         Invariant.Check(known.Count >= _saved);
         if (known.Count > _saved)

@@ -33,10 +33,12 @@ internal sealed class Authorities(string ns, PeerId first)
     /// <summary>Whether the cluster has no authority.</summary>
     public bool IsNone => first.IsNone;
 
-    /// <summary>The key that has no successor. There must be an authority.</summary>
+    /// <summary>The key that has no successor. Throws if the cluster has no authority.</summary>
     public PeerId Newest => _keys[^1];
 
-    /// <summary>The statements that had an effect, in their order. Accepting them again restores this object.</summary>
+    /// <summary>
+    /// The statements that had an effect, in their order. Passing them to <c>Accept</c> of a new instance restores this state.
+    /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Statements { get; private set; } = [];
 
     /// <summary>Those of the statements that name a successor.</summary>
@@ -48,7 +50,7 @@ internal sealed class Authorities(string ns, PeerId first)
     public bool IsRevoked(in PeerId peer) => _revoked.ContainsKey(peer);
 
     /// <summary>Parses a statement that a client asks to store. A statement that is already stored is accepted again.</summary>
-    /// <exception cref="WetwareException">It would have no effect on some node.</exception>
+    /// <exception cref="WetwareException">The statement is invalid, or would have no effect on at least one node.</exception>
     public Statement Check(ReadOnlySpan<byte> bytes)
     {
         var keys = _keys;
@@ -70,7 +72,10 @@ internal sealed class Authorities(string ns, PeerId first)
     }
 
     /// <summary>Adds the next stored statement.</summary>
-    /// <returns>The statements that have an effect from now on; none if this one is invalid or was known.</returns>
+    /// <returns>
+    /// The statements that take effect through this call, which can include buffered ones. Empty if this statement is invalid, already
+    /// known, or signed by an unknown key.
+    /// </returns>
     public IReadOnlyList<Statement> Accept(ReadOnlySpan<byte> bytes)
     {
         if (Statement.Open(bytes, ns) is not { } statement)

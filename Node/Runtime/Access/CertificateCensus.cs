@@ -47,7 +47,8 @@ internal sealed class CertificateCensus(ClusterAdmission admission, CertificateW
     }
 
     /// <summary>
-    /// Whether sessions depend on a certificate staying valid. False for the authority's self-signed one, which is new for each login.
+    /// Whether work on this node can depend on a certificate staying valid. For a node's certificate, true only if this node has run work
+    /// on that node's behalf. False for the authority's self-signed one, which is new for each login.
     /// </summary>
     public bool HasAccount(MembershipCertificate certificate) =>
         IsOfNode(certificate) ? _accounts.ContainsKey(certificate.Peer) : certificate.Peer != certificate.Issuer;

@@ -25,7 +25,7 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
     private bool _isForeign;
     private bool _isReloadDue;
 
-    /// <summary>The node.</summary>
+    /// <summary>The peer id of this node.</summary>
     public PeerId Peer { get; } = key.Peer;
 
     /// <summary>The certificate that the node presents; null if it has none for this cluster.</summary>
@@ -34,7 +34,7 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
     /// <summary>Makes the next check read the file, even if it seems unchanged.</summary>
     public void Reload() => Volatile.Write(ref _isReloadDue, true);
 
-    /// <summary>Compares the file with the certificate in use.</summary>
+    /// <summary>Loads the certificate file if it has changed, and warns if the certificate in use expires soon.</summary>
     public void Check()
     {
         lock (_gate)
@@ -54,7 +54,9 @@ internal sealed class CertificateWatch(string identity, PeerKey key, string ns, 
     /// Starts using a certificate, and writes it to the certificate file. If the file is read-only, the node uses the certificate anyway.
     /// </summary>
     /// <param name="renewal">A certificate of this node.</param>
-    /// <param name="outranks">Whether a certificate replaces the one in use.</param>
+    /// <param name="outranks">
+    /// Returns whether its first argument should replace the second, the certificate in use. If not, nothing changes.
+    /// </param>
     public void Install(MembershipCertificate renewal, Func<MembershipCertificate, MembershipCertificate?, bool> outranks)
     {
         Invariant.Check(renewal.Peer == Peer);

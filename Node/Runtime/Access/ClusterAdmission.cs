@@ -12,10 +12,15 @@ namespace Wetware.Host.Access;
 /// </summary>
 internal sealed class ClusterAdmission : IAdmission
 {
-    /// <summary>Bytes of the largest certificate that is kept although it cannot be checked yet.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a certificate that is kept although its issuer is not known yet. Larger ones are dropped.
+    /// </summary>
     private const int EarlyBytesMax = 2_048;
 
-    /// <summary>How long a login can wait for the policy. It is shorter than the time in which a connection must log in.</summary>
+    /// <summary>
+    /// How long a login can wait for a new node to receive the cluster's policy. It is shorter than the time in which a connection must log
+    /// in.
+    /// </summary>
     private static readonly TimeSpan s_policyTimeout = TimeSpan.FromSeconds(10);
 
     private readonly PeerId _self;
@@ -31,8 +36,8 @@ internal sealed class ClusterAdmission : IAdmission
     private readonly ConcurrentDictionary<PeerId, MembershipCertificate> _shown = new();
 
     /// <summary>
-    /// Certificates that peers have presented from an issuer that this node does not know yet. They are kept for later, because a
-    /// peer's record is read only once.
+    /// Certificates that peers have presented from an issuer that this node does not know yet. They are kept for later, because a peer's
+    /// gossip record, which carries its certificate, is read only once.
     /// </summary>
     private readonly ConcurrentDictionary<PeerId, byte[]> _early = new();
 
@@ -64,7 +69,7 @@ internal sealed class ClusterAdmission : IAdmission
     /// <summary>Decides what accounts can do.</summary>
     public GrantRules Rules { get; }
 
-    /// <summary>The known certificates by which peers are admitted, or were until these expired.</summary>
+    /// <summary>The known certificates that admit their peers, including those that have expired.</summary>
     public IEnumerable<MembershipCertificate> Certificates => _shown.Select(static one => one.Value).Where(Counts);
 
     /// <summary>Whether a peer is admitted only with a certificate: it is neither in the allow list nor revoked.</summary>
@@ -212,7 +217,7 @@ internal sealed class ClusterAdmission : IAdmission
         }
         else if (MembershipCertificate.TryOpen(certificate, _ns, issuer, out var opened) && opened.Peer == peer)
         {
-            // Keep the better certificate: an older record may still arrive, and a peer may not know of its renewal.
+            // Keep the better certificate: an older gossip record may still arrive, and a peer may not know of its renewal.
             _shown.AddOrUpdate(peer, opened, (_, best) => Outranks(best, opened) ? best : opened);
         }
     }

@@ -20,8 +20,8 @@ internal sealed class ClusterPolicy
 
     private readonly IReadOnlyDictionary<string, SessionGrant> _sections;
 
-    /// <param name="source">The name of the policy, for people.</param>
-    /// <param name="text">The content.</param>
+    /// <param name="source">Where the policy comes from, such as a file name, for messages.</param>
+    /// <param name="text">The policy as TOML.</param>
     /// <param name="sections">The rights by section.</param>
     public ClusterPolicy(string source, string text, IReadOnlyDictionary<string, SessionGrant> sections)
     {
@@ -30,10 +30,10 @@ internal sealed class ClusterPolicy
         _sections = sections;
     }
 
-    /// <summary>The name of the policy, for people.</summary>
+    /// <summary>Where the policy comes from, such as a file name, for messages.</summary>
     public string Source { get; }
 
-    /// <summary>The content.</summary>
+    /// <summary>The policy as TOML.</summary>
     public string Text { get; }
 
     /// <summary>The number of sections.</summary>
@@ -57,7 +57,7 @@ internal sealed class ClusterPolicy
     public SessionGrant Decide(in PeerId peer, IReadOnlyList<string> roles) =>
         Applying(peer, roles).Aggregate(SessionGrant.None, (all, section) => all.Or(_sections[section]));
 
-    /// <summary>The sections that apply to a client, for people.</summary>
+    /// <summary>Describes the sections that apply to a client, as text for messages.</summary>
     public string Explain(in PeerId peer, IReadOnlyList<string> roles)
     {
         var sections = string.Join(" and ", Applying(peer, roles).Select(static section => $"[{section}]"));

@@ -31,7 +31,7 @@ internal static class Exposure
         }
     }
 
-    /// <summary>The warning about an address of <see cref="FindPublic"/>.</summary>
+    /// <summary>Returns the warning text for an address that <see cref="FindPublic"/> has returned.</summary>
     public static string Describe(string address) => $"this cluster is open: every machine that can reach {address} can join it";
 
     /// <summary>The first address at which other hosts can reach a node without access control; null if there is none.</summary>

@@ -7,7 +7,7 @@ namespace Wetware.Host.Access;
 
 /// <summary>
 /// Decides what an account (the peer id that logged in) can do. Nodes and operators have all services. Clients have what the policy grants
-/// to them; without a policy, everything except changes of the members. Safe for concurrent use.
+/// to them; without a policy, they can do everything except change the cluster's members. Safe for concurrent use.
 /// </summary>
 /// <param name="options">The validated options.</param>
 /// <param name="listed">The peers that need no certificate.</param>
@@ -36,7 +36,9 @@ internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> li
     /// <summary>The policy for clients; null if there is none.</summary>
     public ClusterPolicy? Policy => Volatile.Read(ref _policy);
 
-    /// <summary>Whether the node knows if there is a policy. A new node learns it from the cluster.</summary>
+    /// <summary>
+    /// Whether the node knows the policy, or knows that there is none. A new node must first learn that from the cluster.
+    /// </summary>
     public bool IsKnown => IsOpen || IsCustom || _known.Task.IsCompleted;
 
     /// <summary>Completes when <see cref="IsKnown"/> is true.</summary>
@@ -57,7 +59,7 @@ internal sealed class GrantRules(RuntimeOptions options, IReadOnlySet<PeerId> li
     /// <summary>Returns the rights of an account. Called for each frame of gossip.</summary>
     public SessionGrant Decide(in PeerId peer, MembershipCertificate? certificate) => Decide(peer, certificate, Policy);
 
-    /// <summary>Returns the rights that an account has with a policy.</summary>
+    /// <summary>Returns the rights that an account would have under the given policy, which need not be the current one.</summary>
     public SessionGrant Decide(in PeerId peer, MembershipCertificate? certificate, ClusterPolicy? policy)
     {
         var roles = certificate?.Roles ?? [];

@@ -10,7 +10,8 @@ internal interface ICertificateBook
     Task ReadAsync();
 
     /// <summary>
-    /// Installs this node's renewed certificate if one is stored, and starts storing the known certificates that are not replicated yet.
+    /// Installs this node's renewed certificate if the replicated state has one, and starts proposing the certificates that this node has
+    /// seen, if the replicated state lacks them.
     /// </summary>
     void Follow(CancellationToken stop);
 }

@@ -5,11 +5,11 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// The rights of the accounts that have logged in to a closed cluster, so that a change applies to their sessions. The number of accounts
-/// is limited by the certificates that exist. Safe for concurrent use.
+/// The rights of the accounts that have logged in to a closed cluster, kept so that a change of the policy or of a certificate applies to
+/// their open sessions. The number of accounts is limited by the certificates that exist. Safe for concurrent use.
 /// </summary>
 /// <param name="rules">Decides about the rights.</param>
-/// <param name="permits">The permits that all accounts share.</param>
+/// <param name="permits">The node-wide limits on concurrent calls, which all accounts share.</param>
 internal sealed class OpenRights(GrantRules rules, AccountLimiter.Shared permits)
 {
     private readonly Lock _lock = new();
@@ -28,7 +28,7 @@ internal sealed class OpenRights(GrantRules rules, AccountLimiter.Shared permits
     /// <summary>Compares the rights of all accounts with the rules.</summary>
     /// <param name="refuse">Returns why a peer no longer belongs to the cluster; null if it does.</param>
     /// <param name="certificate">Returns the certificate of a peer.</param>
-    /// <returns>The rights that are no longer valid, and why. The caller must end them.</returns>
+    /// <returns>The rights that are no longer valid, and why. The caller must revoke them with <c>SessionRights.End</c>.</returns>
     public IReadOnlyList<(SessionRights Rights, string Reason)> Renew(
         Func<PeerId, string?> refuse,
         Func<PeerId, MembershipCertificate?> certificate

@@ -10,10 +10,12 @@ namespace Wetware.Host.Access;
 /// concurrent use.
 /// </summary>
 /// <param name="commands">Carries out commands, exactly once each.</param>
-/// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
+/// <param name="read">
+/// Answers an encoded query: linearizably if its second argument is true, otherwise from the current state of this node's replica.
+/// </param>
 internal sealed class PolicyBook(IQueueCommands commands, Func<ReadOnlyMemory<byte>, bool, Task<byte[]>> read)
 {
-    /// <summary>The queue.</summary>
+    /// <summary>The name of the reserved queue.</summary>
     public const string Queue = "ww/policy";
 
     /// <summary>How long the previous policy is leased while the new one replaces it.</summary>
@@ -38,10 +40,10 @@ internal sealed class PolicyBook(IQueueCommands commands, Func<ReadOnlyMemory<by
             .ConfigureAwait(false);
     }
 
-    /// <summary>Returns the last policy from a position on, and the position after it.</summary>
-    /// <param name="from">The position.</param>
+    /// <summary>Returns the newest policy at or after an offset in the queue, and the offset after that policy.</summary>
+    /// <param name="from">The first offset to read: 0, or the offset that the previous call returned.</param>
     /// <param name="isLinear">Whether to ask the leader for the latest state first.</param>
-    /// <returns>Null if there is no newer policy.</returns>
+    /// <returns>A null text and the unchanged offset if there is no such policy.</returns>
     public async Task<(string? Text, ulong Next)> ReadAsync(ulong from, bool isLinear)
     {
         var found = await AskAsync(QueueQuery.Find(Queue), isLinear).ConfigureAwait(false);

@@ -6,8 +6,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Access;
 
 /// <summary>Shows, compares and replaces the policy of the cluster, for operators.</summary>
-/// <param name="rules">The rules of this node.</param>
-/// <param name="watch">Reads policies.</param>
+/// <param name="rules">Holds the policy that applies on this node.</param>
+/// <param name="watch">Parses and validates the text of a policy.</param>
 /// <param name="book">The policy of the cluster.</param>
 /// <param name="level">Returns the cluster level: the version of the replicated behaviour that all members use.</param>
 internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyBook book, Func<int> level)
@@ -20,7 +20,9 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
     /// </summary>
     /// <param name="text">The new policy; empty for none.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="WetwareException">It is invalid, or has no effect in this cluster.</exception>
+    /// <exception cref="WetwareException">
+    /// The new policy is invalid, or would have no effect because the cluster is open or the application decides the rights.
+    /// </exception>
     public async Task<PolicyChange> CompareAsync(string text, CancellationToken cancellationToken)
     {
         var after = Check(text);
@@ -51,7 +53,7 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
         }
     }
 
-    /// <summary>Replaces the policy of the cluster, whatever the effect.</summary>
+    /// <summary>Replaces the policy of the cluster, without checking who gains or loses rights.</summary>
     /// <inheritdoc cref="CompareAsync" path="/param|/exception"/>
     public Task SetAsync(string text, CancellationToken cancellationToken)
     {

@@ -5,13 +5,17 @@ using Wetware.Host.Sessions;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// Finds out whether a change of the policy opens the cluster. A policy only grants, so a shorter one usually allows less. There are two
-/// exceptions, and an empty or truncated file can cause both. Without any policy, every client can read and change all data. And a peer in
-/// the allow list has all rights unless it has a section.
+/// Finds out whether a change of the policy opens the cluster: whether it would give all clients, or a peer in the allow list, unrestricted
+/// access. A policy only grants, so a shorter one usually allows less. There are two exceptions, and an empty or truncated file can cause
+/// either. Without any policy, every client can read and change all data. And a peer in the allow list has all rights unless it has a
+/// section.
 /// </summary>
 internal static class PolicyOpening
 {
-    /// <summary>The rights that reach the data of all tenants, or the policy itself, if they apply to all names.</summary>
+    /// <summary>
+    /// The rights that give access to the data of all tenants, or allow changing the policy, when they are granted for all names
+    /// (<c>*</c>).
+    /// </summary>
     private static readonly (string Service, string Action)[] s_overAllData =
     [
         (ServiceNames.MemberAdmin, GrantText.Change),
@@ -40,7 +44,8 @@ internal static class PolicyOpening
         FindLostSection(listed.Where(peer => before?.Names(peer) == true), after);
 
     /// <summary>
-    /// Says which of the restricted peers would get all rights because the new policy lacks their sections; null if none would.
+    /// Says which of the restricted peers (those in the allow list that have a section so far) would get all rights because the new policy
+    /// lacks their sections; null if none would.
     /// </summary>
     public static string? FindLostSection(IEnumerable<PeerId> restricted, ClusterPolicy after)
     {

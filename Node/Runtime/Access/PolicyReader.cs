@@ -13,7 +13,10 @@ namespace Wetware.Host.Access;
 /// </summary>
 internal sealed class PolicyReader
 {
-    /// <summary>The largest policy, in bytes: thousands of lines. It is stored as one message in the replicated state.</summary>
+    /// <summary>
+    /// The maximum length of a policy, in characters: thousands of lines. A longer one is refused. A policy is stored as one message in the
+    /// replicated state.
+    /// </summary>
     public const int BytesMax = 64 << 10;
 
     /// <summary>The maximum size of a policy file in bytes, enough for the largest policy in any text encoding.</summary>
@@ -32,7 +35,9 @@ internal sealed class PolicyReader
     }
 
     /// <summary>Reads a file.</summary>
-    /// <exception cref="WetwareOptionsException">It cannot be read or is invalid. The message contains the line.</exception>
+    /// <exception cref="WetwareOptionsException">
+    /// The file cannot be read or is invalid. The message has the number of the invalid line.
+    /// </exception>
     public static ClusterPolicy ReadFile(string path, IReadOnlyCollection<string> services)
     {
         try
@@ -46,11 +51,14 @@ internal sealed class PolicyReader
     }
 
     /// <summary>Reads a policy.</summary>
-    /// <param name="text">The content.</param>
+    /// <param name="text">The policy as TOML.</param>
     /// <param name="source">Its name, for messages.</param>
     /// <param name="services">The names of the node's services.</param>
-    /// <param name="isStored">Whether the cluster has accepted it, so that an ambiguous number keeps the value that it had then.</param>
-    /// <exception cref="WetwareOptionsException">It is invalid. The message contains the line.</exception>
+    /// <param name="isStored">
+    /// Whether the cluster has already stored the policy. Then an ambiguous number, such as 1,024MiB, is not refused, but keeps the value
+    /// that the first release gave it.
+    /// </param>
+    /// <exception cref="WetwareOptionsException">The policy is invalid. The message has the number of the invalid line.</exception>
     public static ClusterPolicy Read(string text, string source, IReadOnlyCollection<string> services, bool isStored = false) =>
         new(source, text, ReadGrants(text, source, services, isStored).ToDictionary(one => one.Key, one => SessionGrant.Parse(one.Value)));
 

@@ -47,7 +47,7 @@ internal sealed class PolicyWatch
         if (_file is not null)
         {
             _stamp = FileStamp.Of(_file);
-            // An empty file grants nothing to clients with certificates, but would leave all rights to each listed peer.
+            // An empty file grants nothing to clients with certificates, but would leave all rights to each peer in the allow list.
             var policy = PolicyReader.ReadFile(_file, _services);
             rules.Adopt(rules.Listed.Count > 0 ? PolicyReader.RequireContent(policy) : policy);
             _guardsSections = rules.Listed.Count > 0 && !options.DropSecurity.Contains(SecurityGuard.Policy);
@@ -90,7 +90,7 @@ internal sealed class PolicyWatch
     /// <summary>The names of the node's services.</summary>
     public IReadOnlyCollection<string> Services => _services;
 
-    /// <summary>Adopts a changed policy. An invalid one is logged, and the last one stays.</summary>
+    /// <summary>Adopts the policy if it has changed. An invalid one is logged, and the previous one stays in force.</summary>
     public async Task CheckAsync(PolicyBook book)
     {
         if (_file is not null)
@@ -119,7 +119,8 @@ internal sealed class PolicyWatch
     }
 
     /// <summary>
-    /// Saves what the next start must know of the policy. If the write fails, the policy still applies, and the next call tries again.
+    /// Saves in the data folder what the next start needs: the replicated policy or, with a policy file, which peers of the allow list have
+    /// a section. If the write fails, the policy still applies, and the next call tries again.
     /// </summary>
     public void Save()
     {
@@ -134,8 +135,10 @@ internal sealed class PolicyWatch
         }
     }
 
-    /// <summary>Adopts the policy that another node knows, if it is newer than that of the replica. Safe for concurrent use.</summary>
-    /// <param name="policy">The policy; null to forget all offers.</param>
+    /// <summary>
+    /// Adopts the policy that another node knows, if it is newer than the one in this node's replica. Safe for concurrent use.
+    /// </summary>
+    /// <param name="policy">The other node's policy; null to forget the policies of all earlier calls.</param>
     public void Offer(StoredPolicy? policy)
     {
         lock (_gate)
@@ -149,7 +152,8 @@ internal sealed class PolicyWatch
     }
 
     /// <summary>
-    /// Compares a joining node's policy file with a member's policy. Returns the error that forbids the join; null if there is none.
+    /// Compares this node's policy file with a member's policy, before this node joins. Returns the error that forbids the join; null if
+    /// there is none.
     /// </summary>
     public async Task<WetwareOptionsException?> CompareAsync(RemoteNode member, CancellationToken limit)
     {
@@ -180,7 +184,9 @@ internal sealed class PolicyWatch
     /// <param name="text">The policy.</param>
     /// <param name="level">The cluster level: the version of the replicated behaviour that all members use.</param>
     /// <returns>Null if the text is empty: there is no policy.</returns>
-    /// <exception cref="WetwareException">It is invalid, or nodes at that level may not be able to read it.</exception>
+    /// <exception cref="WetwareException">
+    /// The policy is invalid, or uses a service or spelling that needs a higher cluster level.
+    /// </exception>
     public ClusterPolicy? Check(string text, int level)
     {
         var grants = PolicyReader
@@ -222,7 +228,7 @@ internal sealed class PolicyWatch
         : SecondLevelLimits.CanRead(grant) ? FeatureLevel.PolicyUnits
         : FeatureLevel.PolicySpellings;
 
-    /// <summary>Reads a policy of the cluster.</summary>
+    /// <summary>Parses a policy that the cluster has stored.</summary>
     /// <returns>Null if it is empty: there is no policy.</returns>
     /// <exception cref="WetwareOptionsException">It is invalid.</exception>
     public ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, Source, _services, isStored: true);

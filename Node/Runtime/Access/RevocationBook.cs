@@ -23,13 +23,15 @@ internal sealed class RevocationBook(
     ILogger logger
 )
 {
-    /// <summary>The queue.</summary>
+    /// <summary>The name of the reserved queue.</summary>
     public const string Queue = "ww/revocations";
 
     private readonly Lock _gate = new();
     private ulong _next;
 
-    /// <summary>Stores a revocation, or another statement of the authority. It has no effect on any node before it is stored.</summary>
+    /// <summary>
+    /// Stores a revocation, or a statement that names a successor key of the authority. It has no effect on any node before it is stored.
+    /// </summary>
     /// <exception cref="WetwareException">The statement is invalid, there is no majority, or the queue is full.</exception>
     public async Task AddAsync(ReadOnlyMemory<byte> signed, CancellationToken cancellationToken)
     {

@@ -10,13 +10,13 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// Carries the security options into backups. A node stores its <see cref="SecurityRecord"/> in a reserved key before it provides a backup.
-/// That is an ordinary command, so members of every release can apply it. Safe for concurrent use.
+/// Carries the security options into backups. A node stores its <see cref="SecurityRecord"/> under a reserved key of the key-value store
+/// before it provides a backup. That write is an ordinary command, so members of every release can apply it. Safe for concurrent use.
 /// </summary>
 /// <param name="own">The options of this node.</param>
 /// <param name="commands">Carries out commands, exactly once each.</param>
 /// <param name="read">Answers a query: either linearizable, or from the current state of this replica.</param>
-/// <param name="logger">Logs a record that was not stored.</param>
+/// <param name="logger">Logs a failure to store the record.</param>
 /// <param name="time">The clock of the node.</param>
 internal sealed class SecurityBook(
     SecurityRecord own,
@@ -41,7 +41,10 @@ internal sealed class SecurityBook(
                     || ask(QueueQuery.Find(RevocationBook.Queue)).Queue is not null,
             };
 
-    /// <summary>Reads the authority's chain of keys from a state that is loaded offline, starting at the recorded key.</summary>
+    /// <summary>
+    /// Reads the authority's chain of keys from a state that is loaded offline, starting at <c>recorded</c>, the authority in the security
+    /// record.
+    /// </summary>
     public static Authorities ReadAuthorities(Func<QueueQuery, QueueAnswer> ask, string ns, PeerId recorded)
     {
         var authorities = new Authorities(ns, recorded);

@@ -10,7 +10,8 @@ namespace Wetware.Host.Access;
 
 /// <summary>
 /// Refuses to start a node without a security option that it had before, unless the options say that this is intended. One such node would
-/// give every peer the data of the whole cluster. The file <c>security</c> in the data folder has the <see cref="SecurityFile"/>.
+/// give every peer the data of the whole cluster. The file <c>security</c> in the data folder records the security options of the previous
+/// start, as a <see cref="SecurityFile"/>.
 /// </summary>
 internal sealed class SecurityGuard
 {
@@ -39,7 +40,8 @@ internal sealed class SecurityGuard
         _logger = logger;
         (_now, _stored) = (SecurityRecord.Of(options), Load(folder));
 
-        // Only the nodes of a closed cluster save these files. Release 0.1.0 may have done so after the record was written.
+        // Only the nodes of a closed cluster save a policy or revocations in the folder. These files count even if there is a record:
+        // release 0.1.0, which does not update the record, may have saved them later.
         var known = _stored ?? (history.HasHeldLog ? Infer() : new());
         Require(known with { IsClosed = known.IsClosed || (!known.IsOpened && (folder.HasPolicy || folder.HasRevocations)) }, []);
     }
@@ -73,7 +75,8 @@ internal sealed class SecurityGuard
     /// <param name="folder">The restored folder.</param>
     /// <param name="options">The options of the restore.</param>
     /// <param name="recorded">
-    /// The record in the backup. If it names an authority, that one is used instead of the authority in the options.
+    /// The record in the backup. If it names an authority, the first start is checked against that one, and the authority in the options is
+    /// not recorded.
     /// </param>
     public static void MarkRestored(DataFolder folder, RuntimeOptions options, SecurityRecord recorded)
     {
@@ -88,10 +91,11 @@ internal sealed class SecurityGuard
     }
 
     /// <summary>
-    /// Compares the options with the record of a restored backup, and saves them. Must be called before clients are served.
+    /// Saves the security options in the data folder. If the folder was restored or has no record, it first compares them with the record
+    /// in the replicated state. Must be called before clients are served.
     /// </summary>
     /// <param name="state">The replicated state; null if the log is empty.</param>
-    /// <exception cref="WetwareOptionsException">An option is missing.</exception>
+    /// <exception cref="WetwareOptionsException">A security option that the replicated state records is missing.</exception>
     public async Task CompleteAsync(SecurityBook? state)
     {
         if (state is not null && _stored is null or { IsRestored: true })
@@ -226,8 +230,8 @@ internal sealed class SecurityGuard
     }
 
     /// <summary>
-    /// Whether the options confirm that a security option is dropped. <c>--open</c> confirms it only if the node did not run with it
-    /// before.
+    /// Whether the options confirm that a security option is dropped. <c>--open</c> counts as a confirmation only if the node did not
+    /// already run with <c>--open</c>.
     /// </summary>
     private bool Drops(string name, SecurityRecord known) => _options.DropSecurity.Contains(name) || (_options.Open && !known.IsOpened);
 
@@ -236,7 +240,7 @@ internal sealed class SecurityGuard
     /// because any key can sign one.
     /// </summary>
     /// <param name="former">The remembered authority.</param>
-    /// <param name="successions">Accepted successions beside those of the folder.</param>
+    /// <param name="successions">Signed statements that name a successor key, in addition to those saved in the data folder.</param>
     private bool Continues(PeerId former, IEnumerable<ReadOnlyMemory<byte>> successions) =>
         !_now.Authority.IsNone
         && (

@@ -20,7 +20,10 @@ internal sealed record SecurityRecord
     /// <summary>Whether an authority or an allow list decides who belongs to the cluster.</summary>
     public bool IsClosed { get; init; }
 
-    /// <summary>Whether the operator has chosen an open cluster. Leftover files of a closed cluster are then ignored.</summary>
+    /// <summary>
+    /// Whether the operator has chosen an open cluster. A saved policy or saved revocations in the data folder then do not count as signs
+    /// of a closed cluster.
+    /// </summary>
     public bool IsOpened { get; init; }
 
     /// <summary>The key of the certificate authority; <c>PeerId.None</c> if there is no authority, or it is unknown.</summary>

@@ -4,12 +4,12 @@ using Wetware.Core.Identity;
 namespace Wetware.Host.Access;
 
 /// <summary>
-/// A signed statement that revokes a peer, or names a successor key of the certificate authority. The signature is verified, but the key
-/// may not be the cluster's authority.
+/// A signed statement that revokes a peer, or names a successor key of the certificate authority. The signature is verified, but nobody has
+/// checked yet that the signer is the cluster's authority.
 /// </summary>
-/// <param name="Signer">The key.</param>
-/// <param name="Peer">The peer that is excluded, or the key that can sign certificates too.</param>
-/// <param name="IsRevocation">Whether the peer is excluded. Otherwise it succeeds the signer.</param>
+/// <param name="Signer">The id of the key that signed the statement.</param>
+/// <param name="Peer">The revoked peer, or the successor key, which can then sign certificates too.</param>
+/// <param name="IsRevocation">Whether <c>Peer</c> is revoked. Otherwise it is the signer's successor.</param>
 /// <param name="IsMutual">Whether the successor has signed too.</param>
 /// <param name="Bytes">The signed statement.</param>
 internal sealed record Statement(PeerId Signer, PeerId Peer, bool IsRevocation, bool IsMutual, ReadOnlyMemory<byte> Bytes)

@@ -7,12 +7,18 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Health;
 
-/// <summary>The conditions of the certificates of the members, and of the clients that have been seen. Safe for concurrent use.</summary>
+/// <summary>
+/// The health conditions about expiring, expired and revoked certificates: those of the members, and of the clients that this node knows.
+/// Safe for concurrent use.
+/// </summary>
 internal sealed class CertificateConditions(CertificateCensus census, RaftGroup first)
 {
     private static readonly ConditionSubject s_clients = new(default, "clients");
 
-    /// <summary>How long members may take after a renewal to connect again, and to elect a leader.</summary>
+    /// <summary>
+    /// How long after a renewal an outage is still blamed on the expired certificate. Members need that time to connect again, and to elect
+    /// a leader.
+    /// </summary>
     private static readonly TimeSpan s_reconnection = TimeSpan.FromSeconds(20);
 
     private DateTimeOffset _keptOut;
@@ -74,7 +80,7 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
     private static bool EndsSoon(MembershipCertificate certificate, DateTimeOffset now) =>
         certificate.End >= now && certificate.End - now <= CertificateLimits.Warning;
 
-    /// <summary>Formats a message such as "the certificates of the clients A and B expire from 2031-01-02 03:04:05Z on".</summary>
+    /// <summary>Formats a message such as "the certificates of the clients A, B expire, the first at 2031-01-02 03:04:05Z".</summary>
     private static string Describe(string noun, List<(string Name, DateTimeOffset End)> all, bool isPast)
     {
         var names = string.Join(

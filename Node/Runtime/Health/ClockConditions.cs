@@ -4,7 +4,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Health;
 
-/// <summary>The conditions of the cluster's clock, and of this node's.</summary>
+/// <summary>The health conditions about the cluster's replicated clock, and about the clock of this node's host.</summary>
 internal static class ClockConditions
 {
     /// <summary>The smallest clock difference that is reported, in milliseconds.</summary>

@@ -4,7 +4,7 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Health;
 
-/// <summary>Renders conditions for people.</summary>
+/// <summary>Formats health conditions as human-readable text.</summary>
 internal static class ConditionText
 {
     /// <summary>The prefix of the reason if the node knows no leader.</summary>
@@ -23,7 +23,8 @@ internal static class ConditionText
         );
 
     /// <summary>
-    /// The text of the condition that makes a health check fail. If the cause is a missing leader, the other conditions may explain it.
+    /// The text of the condition that makes a health check fail. If the cause is a missing leader, and other conditions explain that, their
+    /// messages are returned instead.
     /// </summary>
     public static string Reason(HealthCondition cause, IEnumerable<HealthCondition> all) =>
         NeedsGroup(cause) ? $"{cause.Message} ({cause.Subject})"

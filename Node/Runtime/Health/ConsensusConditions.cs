@@ -7,7 +7,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Health;
 
-/// <summary>The conditions of a node's disk, its membership and its Raft groups. Safe for concurrent use.</summary>
+/// <summary>The health conditions of a node's disk, its membership and its Raft groups. Safe for concurrent use.</summary>
 internal sealed class ConsensusConditions(
     MemberInfo self,
     RaftLoop loop,
@@ -70,7 +70,8 @@ internal sealed class ConsensusConditions(
         : null;
 
     /// <summary>
-    /// The condition of this node's membership. Only the most specific one is reported, because their remedies contradict each other.
+    /// The health condition about this node's membership. Only the most specific one is reported, because their remedies contradict each
+    /// other.
     /// </summary>
     private HealthCondition? ReadMembership()
     {

@@ -41,7 +41,7 @@ internal static class GroupConditions
         return found.OfType<HealthCondition>().Distinct();
     }
 
-    /// <summary>Why a replica is not current; null if it is.</summary>
+    /// <summary>Why a replica is not up to date, such as a missing leader; null if it is up to date.</summary>
     public static HealthCondition? OfProgress(GroupStatus status) =>
         Escalate(
             status.Leader == NodeId.None ? new(ConditionKind.NoLeader, new(status.Group), QuorumAdvice.NoLeader(status.Voters.Length))

@@ -20,10 +20,13 @@ internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
             one.Severity == ConditionSeverity.Warning || one.Kind is ConditionKind.ClockAhead or ConditionKind.MachineUnderReplicated
         );
 
-    /// <summary>Whether an error keeps the node from being ready. See <see cref="ReadinessGate"/>.</summary>
+    /// <summary>
+    /// Returns whether a condition with the severity Error keeps the node from being ready. Critical ones always do. See
+    /// <see cref="ReadinessGate"/>.
+    /// </summary>
     public Func<HealthCondition, bool> Blocks { get; init; } = static _ => true;
 
-    /// <summary>The errors and critical conditions, the most telling one first.</summary>
+    /// <summary>The errors and critical conditions, sorted so that the first one determines the <c>State</c>.</summary>
     public IEnumerable<HealthCondition> Faults =>
         conditions
             .Where(static one => one.Severity >= ConditionSeverity.Error)

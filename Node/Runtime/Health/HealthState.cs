@@ -6,7 +6,7 @@ internal enum HealthState
     /// <summary>No condition is worse than a warning.</summary>
     Ready,
 
-    /// <summary>It serves reads, and the commands that free space.</summary>
+    /// <summary>The node refuses writes, but serves reads and the commands that free space.</summary>
     RefusingWrites,
 
     NotReady,

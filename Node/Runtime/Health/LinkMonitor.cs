@@ -10,8 +10,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Health;
 
 /// <summary>
-/// Finds out why this node cannot reach the voters of a Raft group that has no leader or no majority. It probes links only on demand and
-/// while a group has no leader, so a healthy node pays nothing. Safe for concurrent use.
+/// Finds out why this node cannot reach the voters of a Raft group that has no leader or no majority. It probes links (the network paths to
+/// other members) only on demand and while a group has no leader, so a healthy node pays nothing. Safe for concurrent use.
 /// </summary>
 /// <param name="first">Group 1, which every member replicates.</param>
 /// <param name="pool">Opens connections.</param>

@@ -11,8 +11,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Health;
 
 /// <summary>
-/// Finds out what happens when this node connects to a member. It opens connections of its own, because a lost packet stalls all that
-/// follows it, and the pool's connections carry Raft. Safe for concurrent use.
+/// Finds out what happens when this node connects to a member. It opens connections of its own, because a lost packet stalls everything
+/// behind it on its connection, and the pooled connections carry Raft's messages. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// The full check logs in, and sends a large message each way. Three faults leave it without an answer: a dead link, a frozen process, and
@@ -30,7 +30,10 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
     /// </summary>
     private const int AddressesMax = 8;
 
-    /// <summary>How many times longer than the small check the full one may take on a sound link: seven round trips against two.</summary>
+    /// <summary>
+    /// The most that the full check takes on a working link, as a multiple of the small check's time. It needs seven round trips, and the
+    /// small one two.
+    /// </summary>
     private const int FullChecksPerSmall = 5;
 
     /// <summary>The time limit of a probe.</summary>

@@ -6,7 +6,7 @@ namespace Wetware.Host.Health;
 
 /// <summary>
 /// Picks the conditions that explain why the first group (group 1, which every member replicates) has no leader. A program's crash loop,
-/// for example, does not.
+/// for example, is no such cause.
 /// </summary>
 internal static class NoLeaderCauses
 {
@@ -113,7 +113,7 @@ internal static class NoLeaderCauses
             { Kind: ConditionKind.NotJoined or ConditionKind.OtherCluster } => 2,
             { Kind: ConditionKind.Unreachable } => condition.Replica == NodeId.None ? null : 2,
 
-            // A node up to release 0.3.3 sends only text.
+            // A node up to release 0.3.3 reports its conditions only as text, so they have the kind Unknown.
             { Kind: ConditionKind.Unknown } => condition.Subject.Group == GroupInfo.First ? 2 : null,
             _ => null,
         };

@@ -6,7 +6,7 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Health;
 
 /// <summary>
-/// All health conditions of a node. They are read from their sources on demand, and no source blocks. Safe for concurrent use.
+/// All health conditions of a node. They are read from their sources on demand, and reading a source never waits. Safe for concurrent use.
 /// </summary>
 internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, bool leavesOnStop)
 {
@@ -45,7 +45,7 @@ internal sealed class NodeHealth(RaftLoop loop, ConsensusConditions consensus, b
         ];
     }
 
-    /// <summary>The node's replicas as others see them, with their conditions and sizes.</summary>
+    /// <summary>Returns the status of this node's replicas for other nodes and operators, with their health conditions and sizes.</summary>
     /// <param name="all">Whether to list all groups, and not only group 1.</param>
     public GroupStatus[] Survey(bool all)
     {

@@ -12,7 +12,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Hosting;
 
-/// <summary>A node that starts and stops with the host. If the node fails for good, it stops the host.</summary>
+/// <summary>A node that starts and stops with the .NET generic host. If the node fails for good, it stops the host.</summary>
 internal sealed class HostedNode : HostedConnection
 {
     private readonly Func<RuntimeOptions> _options;
@@ -24,7 +24,7 @@ internal sealed class HostedNode : HostedConnection
     /// <param name="options">Creates the options. Called once, when the host starts.</param>
     /// <param name="logger">The logger of the node.</param>
     /// <param name="lifetime">Stops the host.</param>
-    /// <param name="application">The conditions of the host's consumers, singletons and queues.</param>
+    /// <param name="application">The health conditions of the application's consumers, singletons and queues.</param>
     private HostedNode(
         Func<NodeSupervisor, WetwareRuntime> create,
         Func<RuntimeOptions> options,

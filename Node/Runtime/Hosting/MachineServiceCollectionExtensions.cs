@@ -13,11 +13,13 @@ namespace Wetware.Host.Hosting;
 public static class MachineServiceCollectionExtensions
 {
     /// <summary>Lets the node of <c>AddWetware</c> host a replicated state machine, and adds its client to the services.</summary>
-    /// <typeparam name="TMachine">Its class. Each instance is a new one, whose constructor gets its arguments from the services.</typeparam>
+    /// <typeparam name="TMachine">
+    /// Its class. Each instance is a new one, whose constructor gets its arguments from the services.
+    /// </typeparam>
     /// <param name="services">The host's services.</param>
     /// <param name="name">Its name in the cluster and in policies.</param>
-    /// <param name="version">The highest version that this build has.</param>
-    /// <param name="replicas">The number of replicas if enough nodes register it: 3 or 5.</param>
+    /// <param name="version">The highest version of the machine's behaviour that this build of the application implements.</param>
+    /// <param name="replicas">The number of replicas, 3 or 5. The machine has fewer while fewer nodes register it.</param>
     /// <exception cref="WetwareOptionsException">An argument is invalid, or the name is registered already.</exception>
     public static IServiceCollection AddWetwareMachine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
@@ -38,7 +40,8 @@ public static class MachineServiceCollectionExtensions
         where TMachine : class, IReplicatedMachine => services.AddMachine<TMachine>(name, configure, hasTrial: false);
 
     /// <summary>
-    /// Registers a state machine. With <c>hasTrial</c>, the start creates an instance, and checks that its contract has the same name.
+    /// Registers a state machine. With <c>hasTrial</c>, the host's start creates a trial instance, and checks that the name in the
+    /// machine's contract is the registered name.
     /// </summary>
     internal static IServiceCollection AddMachine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
@@ -85,7 +88,7 @@ public static class MachineServiceCollectionExtensions
         }
     }
 
-    /// <summary>Adds the machines of a host to the options of its node.</summary>
+    /// <summary>Adds the state machines that are registered in the service provider to the options of the node.</summary>
     internal static RuntimeOptions WithMachinesOf(this RuntimeOptions options, IServiceProvider provider) =>
         options with
         {

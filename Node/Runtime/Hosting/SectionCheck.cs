@@ -21,12 +21,14 @@ internal static class SectionCheck
     ];
 
     /// <summary>
-    /// Refuses a configuration that is certainly a mistake. One that an existing program might intend is refused only for a
-    /// <see cref="Strict"/> host.
+    /// Refuses a configuration that is certainly a mistake. One that an existing application might intend is refused only if the host has
+    /// the <see cref="Strict"/> marker service.
     /// </summary>
     /// <param name="options">The options of the node.</param>
     /// <param name="host">The services of the host, with its configuration and its log.</param>
-    /// <exception cref="WetwareOptionsException">An option is in a section whose name is misspelt, or the addresses are empty.</exception>
+    /// <exception cref="WetwareOptionsException">
+    /// An option is in a section whose name is misspelt, or <c>Join</c> is present but empty in a strict host.
+    /// </exception>
     public static RuntimeOptions Run(RuntimeOptions options, IServiceProvider host)
     {
         var strict = host.GetService<Strict>();
@@ -104,7 +106,10 @@ internal static class SectionCheck
 
     private static bool IsUsual(string path) => path.Equals(Usual, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The part of a key before one of the options, such as Wetware in Wetware_Join:0; null if it has none of them.</summary>
+    /// <summary>
+    /// The part of a key before Join, ExpectedNodes or Discover, such as Wetware in Wetware_Join:0; null if the key ends in none of these
+    /// options.
+    /// </summary>
     private static string? SectionOf(string key)
     {
         var name = key.TrimEnd("0123456789:_".ToCharArray());
@@ -124,8 +129,8 @@ internal static class SectionCheck
     private static IEnumerable<char> Letters(string path) => path.ToUpperInvariant().Where(static one => !char.IsDigit(one));
 
     /// <summary>
-    /// A marker service that turns on the strict checks. It is present if the node was added through the builder, which always
-    /// reads the usual section.
+    /// A marker service that turns on the strict checks. It is present if the node was added through <c>IHostApplicationBuilder</c>, which
+    /// always reads the section <c>Wetware</c>.
     /// </summary>
     public sealed record Strict(RuntimeOptions Defaults);
 }

@@ -8,7 +8,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
 
-/// <summary>Adds a node without the optional modules, and state machines to an application.</summary>
+/// <summary>Extension methods that add a node (without the optional modules) and state machines to an application.</summary>
 public static class WetwareRuntimeExtensions
 {
     /// <summary>
@@ -31,11 +31,13 @@ public static class WetwareRuntimeExtensions
 
     /// <summary>
     /// Lets the node host a replicated state machine, and adds its <see cref="IRemoteMachine{TCommand, TQuery, TReply}"/> to the services,
-    /// also with its name as the key. The start fails without a node, if the machine takes a missing or scoped service, or if its contract
-    /// has another name.
+    /// also as a keyed service with the machine's name as the key. The host's start fails if it has no node, if the machine's constructor
+    /// takes a missing or scoped service, or if the machine's contract has another name.
     /// </summary>
-    /// <typeparam name="TMachine">Its class. Each instance is a new one, whose constructor gets its arguments from the services.</typeparam>
-    /// <param name="builder">The declarations.</param>
+    /// <typeparam name="TMachine">
+    /// Its class. Each instance is a new one, whose constructor gets its arguments from the services.
+    /// </typeparam>
+    /// <param name="builder">The builder that <c>AddWetware</c> or <c>AddWetwareRuntime</c> has returned.</param>
     /// <param name="name">Its name in the cluster and in policies.</param>
     /// <param name="configure">Changes the registration, such as <c>machine =&gt; machine with { Version = 2 }</c>.</param>
     /// <exception cref="WetwareOptionsException">An option is invalid, or the name is registered already.</exception>

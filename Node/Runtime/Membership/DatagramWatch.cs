@@ -5,9 +5,9 @@ using Wetware.Core.Multiformats;
 namespace Wetware.Host.Membership;
 
 /// <summary>
-/// Notices that no datagram reaches this node, for example because only its TCP port is mapped. It then gossips over connections, and asks
-/// its peers to do the same. The peers still send empty datagrams, so the node notices when datagrams arrive again. Safe for concurrent
-/// use.
+/// Notices that no datagram reaches this node, for example because only its TCP port is mapped. The node then gossips over connections, and
+/// asks its peers to do the same. The peers still send empty datagrams, so the node notices when datagrams arrive again. Safe for
+/// concurrent use.
 /// </summary>
 /// <param name="logger">Gets the warning.</param>
 /// <param name="advertised">The addresses of this node. If all are behind relays, it expects no datagram, and does not warn.</param>
@@ -46,7 +46,7 @@ internal sealed class DatagramWatch(ILogger logger, IEnumerable<Multiaddr> adver
         }
     }
 
-    /// <summary>Called before each short frame is sent.</summary>
+    /// <summary>Called before each gossip frame that is short enough for a datagram is sent.</summary>
     /// <returns>Whether this node receives no datagrams, and whether the peer has reported that it receives none.</returns>
     public (bool IsDeaf, bool IsPeerDeaf) Send(in PeerId peer, ulong now)
     {

@@ -11,8 +11,8 @@ namespace Wetware.Host.Membership;
 
 /// <summary>
 /// Searches for another running process with the identity of this node, which is caused by a copy of the data folder. Both processes would
-/// be the same member and could vote twice, so this one must not start. Must be used before this process listens. Then, a process that
-/// answers at an address of this node is another one.
+/// be the same member and could vote twice, so this one must not start. The search must run before this process listens, so that any
+/// process that answers at an address of this node is another one.
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="pool">The connections to other nodes.</param>
@@ -21,7 +21,10 @@ internal sealed class DuplicateIdentityProbe(PeerId self, PeerPool pool)
     /// <summary>The number of members that are asked for the addresses of this node. The first answer counts.</summary>
     private const int AskedMax = 8;
 
-    /// <summary>How long each of the two steps may delay a start. Nodes that do not answer in this time are ignored.</summary>
+    /// <summary>
+    /// How long each of the two steps can delay a start: asking members for this node's addresses, and dialling those addresses. Nodes that
+    /// do not answer in this time are ignored.
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Searches for another process with this node's identity, and throws if it finds one.</summary>

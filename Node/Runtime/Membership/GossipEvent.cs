@@ -20,13 +20,13 @@ internal readonly record struct GossipEvent
     /// <summary>An address where another member may listen.</summary>
     public Multiaddr? Seed { get; }
 
-    /// <summary>The new profile of this node.</summary>
+    /// <summary>The new profile of this node: what it announces about itself, such as its addresses and labels.</summary>
     public Profile? Profile { get; }
 
     /// <summary>A message to publish.</summary>
     public Publication? Publication { get; }
 
-    /// <summary>A frame has come.</summary>
+    /// <summary>Reports a gossip frame that has arrived from another node.</summary>
     public static GossipEvent Came(byte[] frame) => new(frame, null, null, null);
 
     /// <summary>Reports an address where another member may listen.</summary>

@@ -15,15 +15,17 @@ namespace Wetware.Host.Membership;
 
 /// <summary>
 /// Runs this node's membership on an event loop, the gossip loop: ticks, received frames, and snapshots of the routing table. Short frames
-/// are sent as datagrams to the port on which the peer also accepts connections, long ones over a connection. The protocol starts with the
-/// first peer, seed or message, so a single node does not pay for it.
+/// are sent as datagrams to the port on which the peer also accepts connections, long ones over a connection. The loop starts only with the
+/// first peer, seed (an address where another member may listen) or topic message, so a single node does not pay for it.
 /// </summary>
 internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 {
     /// <summary>The number of frames that can wait for the gossip loop. Further ones are dropped, which the protocol tolerates.</summary>
     private const int FramesMax = 1_024;
 
-    /// <summary>How old the list of remembered peers can be, in milliseconds.</summary>
+    /// <summary>
+    /// The interval in milliseconds at which <c>Remembered</c>, the list of peers to save for the next start, is refreshed.
+    /// </summary>
     private const ulong RememberMs = 2_000;
 
     private readonly GossipOptions _options;
@@ -62,7 +64,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     public Task Ended => _started.Task.Unwrap();
 
     /// <summary>
-    /// Fails if another process with this node's identity is running and this one must stop. Exactly one of the two must.
+    /// Fails if another process with this node's identity is running and this one must stop. Of two such processes, exactly one stops.
     /// </summary>
     public Task Yielded => _yielded.Task;
 
@@ -89,10 +91,15 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         return addresses;
     }
 
-    /// <summary>The recently remembered peers; empty if there were never any. Safe for concurrent use.</summary>
+    /// <summary>
+    /// The known peers, encoded so that the next start can pass them to <c>Remember</c>; empty if there were never any. Safe for concurrent
+    /// use.
+    /// </summary>
     public byte[] Remembered => Volatile.Read(ref _remembered);
 
-    /// <summary>Changes the published profile of this node. Safe for concurrent use.</summary>
+    /// <summary>
+    /// Changes the profile of this node: what it announces about itself, such as its addresses and labels. Safe for concurrent use.
+    /// </summary>
     public void Say(Profile profile)
     {
         lock (_starting)
@@ -150,7 +157,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         await publication.Sent.Task.ConfigureAwait(false);
     }
 
-    /// <summary>Leaves the cluster and ends the gossip loop.</summary>
+    /// <summary>Announces by gossip that this node leaves, and ends the gossip loop. The node's Raft membership does not change.</summary>
     public async ValueTask DisposeAsync()
     {
         // The gossip loop never blocks, so waiting for its last iteration takes little time.

@@ -18,7 +18,9 @@ internal sealed class GossipSockets(NodeNetwork network, TimeProvider time) : IA
 {
     private const int DatagramBytesMax = 2_048;
 
-    /// <summary>The longest wait for a datagram. Closing a socket does not end a blocked call on every system.</summary>
+    /// <summary>
+    /// The longest wait for a datagram. The wait needs a limit, because on some systems closing a socket does not end a blocked call.
+    /// </summary>
     private static readonly TimeSpan s_pollMax = TimeSpan.FromSeconds(2);
 
     private readonly List<Socket> _sockets = [];
@@ -51,7 +53,7 @@ internal sealed class GossipSockets(NodeNetwork network, TimeProvider time) : IA
         }
     }
 
-    /// <summary>Sends a frame to the first address that supports datagrams. Returns false if there is none.</summary>
+    /// <summary>Sends a frame to the first address that supports datagrams. Returns false if there is none, or no route to it.</summary>
     public bool TrySend(ReadOnlySpan<Multiaddr> addresses, ReadOnlySpan<byte> frame)
     {
         foreach (var address in addresses)
@@ -67,7 +69,8 @@ internal sealed class GossipSockets(NodeNetwork network, TimeProvider time) : IA
                 }
                 catch (SocketException failure)
                 {
-                    // Without a route, a connection may succeed through a relay. Any other failure counts as a lost datagram.
+                    // If there is no route, return false, so that the caller uses a connection, which might succeed through a relay. Any
+                    // other failure counts as a lost datagram.
                     return failure.SocketErrorCode is not (SocketError.NetworkUnreachable or SocketError.HostUnreachable);
                 }
 

@@ -8,7 +8,8 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Host.Membership;
 
 /// <summary>
-/// The latest snapshot of a routing table, and a notification of the next one. One thread writes it; reading is safe for concurrent use.
+/// The latest snapshot of the routing table (the running nodes, as gossip knows them), and a notification of the next one. One thread
+/// writes it; reading is safe for concurrent use.
 /// </summary>
 internal sealed class TableView(RoutingSnapshot first)
 {
@@ -40,7 +41,7 @@ internal sealed class TableView(RoutingSnapshot first)
     /// <summary>The record of a peer.</summary>
     public bool TryFind(in PeerId peer, out PeerRecord record) => Snapshot.TryGet(in peer, out record);
 
-    /// <summary>The record of a member of the Raft groups.</summary>
+    /// <summary>Finds the gossip record of the node with a Raft member id.</summary>
     public bool TryFind(NodeId node, out PeerRecord found)
     {
         foreach (ref readonly var record in Snapshot.Select(Query.All))

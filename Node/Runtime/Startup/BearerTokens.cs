@@ -15,12 +15,16 @@ public sealed class BearerTokens
 
     internal BearerTokens(NodeSupervisor node) => _node = node;
 
-    /// <summary>Returns the account of a request if it has a right, such as <c>queues.write=orders</c>.</summary>
-    /// <param name="authorization">The header <c>Authorization</c>.</param>
-    /// <param name="service">The service of the right.</param>
-    /// <param name="action">Its action; empty for a service without actions.</param>
-    /// <param name="name">Its name.</param>
-    /// <exception cref="WetwareException">The token is <c>Invalid</c>, or the account is <c>Denied</c>.</exception>
+    /// <summary>
+    /// Returns the account that signed a request's token, if that account has the given right, such as <c>queues.write=orders</c>.
+    /// </summary>
+    /// <param name="authorization">The value of the request's <c>Authorization</c> header.</param>
+    /// <param name="service">The service of the right, such as <c>queues</c>.</param>
+    /// <param name="action">The action of the right, such as <c>write</c>; empty for a service without actions.</param>
+    /// <param name="name">The name of the resource to which the right applies, such as <c>orders</c>.</param>
+    /// <exception cref="WetwareException">
+    /// With the reason <c>Invalid</c> for a bad token, or <c>Denied</c> if the account is not admitted or lacks the right.
+    /// </exception>
     public async Task<TokenAccount> AuthorizeAsync(string authorization, string service, string action, string name)
     {
         var run = await _node.WhenRunningAsync().ConfigureAwait(false);
@@ -31,10 +35,13 @@ public sealed class BearerTokens
         return new TokenAccount(token.Account, token.Certificate, rights.Describe(service));
     }
 
-    /// <summary>Does work in a session of an account on this node, within both its grants and this node's current policy.</summary>
+    /// <summary>
+    /// Does work in a session of an account on this node, with only those rights that both <c>account.Grants</c> and this node's current
+    /// policy allow.
+    /// </summary>
     /// <param name="account">An account that a node of the cluster has authorized, now or earlier. The caller vouches for that.</param>
-    /// <param name="work">The work. The session and its programs end with it.</param>
-    /// <exception cref="WetwareException">The account is <c>Denied</c>.</exception>
+    /// <param name="work">The work. The session, and the programs that were started in it, end when the work ends.</param>
+    /// <exception cref="WetwareException">With the reason <c>Denied</c> if the account is no longer admitted, or has no rights.</exception>
     public async Task<T> ImpersonateAsync<T>(TokenAccount account, Func<WetwareSession, Task<T>> work)
     {
         ArgumentNullException.ThrowIfNull(account);

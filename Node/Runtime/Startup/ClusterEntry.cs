@@ -46,7 +46,7 @@ internal sealed class ClusterEntry(
     public bool JoinsInBackground { get; init; }
 
     /// <summary>Starts all work that lasts as long as the node. A first start waits until a configured peer has answered.</summary>
-    /// <exception cref="WetwareException">None of them answered.</exception>
+    /// <exception cref="WetwareException">No configured peer answered.</exception>
     /// <exception cref="StorageException">The folder has lost its log, and no member has found the node.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -182,8 +182,8 @@ internal sealed class ClusterEntry(
 
     private async Task LearnAsync(RemoteNode member, CancellationToken limit)
     {
-        // Only a node that is not a member yet is checked. Existing members must keep working while access control is turned on node by
-        // node.
+        // Compare the security options only if this node is not a member yet. Existing members must keep working while access control is
+        // turned on node by node.
         if (consensus.Group.Status.Voters.IsEmpty)
         {
             await access.Guard.RequireJoinAsync(member, access.Policy, limit).ConfigureAwait(false);
@@ -194,7 +194,7 @@ internal sealed class ClusterEntry(
 
     /// <summary>
     /// Keeps copying the revocations and the policy from other nodes while this node's replica is behind. The node already serves clients
-    /// then, and its replica may not know yet that one of them was revoked.
+    /// then, and its replica might not know yet that a client was revoked.
     /// </summary>
     private async Task FollowAdmissionAsync(CancellationToken stop)
     {
@@ -220,7 +220,7 @@ internal sealed class ClusterEntry(
     }
 
     /// <summary>
-    /// Copies the admission policy from the leader. Without a leader, asks the known nodes in turn, in every second round.
+    /// Copies the revocations and the policy from the leader. Without a leader, asks the known nodes in turn, in every second round.
     /// </summary>
     private async Task CopyAdmissionAsync(int round, CancellationToken limit)
     {

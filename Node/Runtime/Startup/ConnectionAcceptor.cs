@@ -12,8 +12,8 @@ using Wetware.Rpc;
 namespace Wetware.Host.Startup;
 
 /// <summary>
-/// Accepts the connections of a node. During a start, they wait in the listen backlog. A repair takes too long for that, so during a repair
-/// each login is refused with a message about its progress.
+/// Accepts the connections of a node. During a start, they wait in the listen backlog. A repair of a damaged data folder takes too long for
+/// that, so meanwhile each login is refused with a message about the repair's progress.
 /// </summary>
 internal sealed class ConnectionAcceptor
 {

@@ -14,7 +14,10 @@ internal static class LocalReads
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Runs a read, and retries it until the replica can answer, even across restarts of the node.</summary>
+    /// <summary>
+    /// Runs a read, and retries it until the replica can answer, even across restarts of the node. It gives up after the session's
+    /// <c>OutageMax</c>.
+    /// </summary>
     public static async Task<TResult> ReadAsync<TMachine, TResult>(
         NodeSupervisor node,
         string name,
@@ -92,8 +95,8 @@ internal static class LocalReads
 
         if (!isStale)
         {
-            // A linearizable read barrier: afterwards, the Raft loop has passed all entries up to the read index to this runner, or has
-            // ended it.
+            // A linearizable read barrier: afterwards, the Raft loop has passed all entries up to the read index to the machine's runner,
+            // or has stopped that runner.
             await replica.ReadAsync(static () => { }, Resumption.Inline).ConfigureAwait(false);
         }
 

@@ -16,10 +16,9 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Startup;
 
 /// <summary>
-/// Replaces a log that is so damaged that the node cannot start, or whose state differs from that of the majority. If all groups work
-/// without this node, the others have all committed entries.
-/// Then the log is set aside, and the node joins as a new member, which is bound by none of the old member's Raft votes or
-/// acknowledgements.
+/// Replaces a log that is so damaged that the node cannot start, or whose state differs from that of the majority. If every Raft group has
+/// a working majority without this node, the other members have every committed entry. Then the log is set aside, and the node joins as a
+/// new member, which is bound by none of the old member's Raft votes or acknowledgements.
 /// </summary>
 /// <param name="options">The options of the node.</param>
 /// <param name="folder">Its data folder.</param>
@@ -51,10 +50,10 @@ internal sealed class LogReplacement(
 
     private GroupId[] _needed = [];
 
-    /// <summary>Names a replica that has diverged.</summary>
+    /// <summary>The file that tells the next start which group's replica differs from the majority.</summary>
     public DivergenceMarker Marker { get; } = new(folder, logger);
 
-    /// <summary>Whether another log can be set aside.</summary>
+    /// <summary>Whether another log can be set aside: the data folder has fewer than <c>KeptMax</c> damaged logs.</summary>
     public bool HasRoom => folder.DamagedLogs.Length < KeptMax;
 
     /// <summary>Starts the consensus, with a new log if necessary.</summary>
@@ -166,7 +165,10 @@ internal sealed class LogReplacement(
         group.Voters.Union(group.Wanted).Any(voter => MemberInfo.IsOf(voter, self))
         && group.Voters.Except(group.Down).Count() <= group.Voters.Length / 2;
 
-    /// <summary>The term in which another node has a leader and is up to date; zero if there is no such node.</summary>
+    /// <summary>
+    /// Finds another node that is up to date and has a leader other than this node. Returns the highest term of such a node, and its
+    /// address; a zero term if there is none.
+    /// </summary>
     private async Task<(ulong Term, Multiaddr Node)> FindLedTermAsync(CancellationToken cancellationToken)
     {
         using var limit = cancellationToken.WithTimeout(options.DialTimeout, pool.Time);

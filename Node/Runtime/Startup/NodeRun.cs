@@ -101,7 +101,7 @@ internal sealed class NodeRun : IAsyncDisposable
     /// <summary>Starts a run; see <see cref="WetwareRuntime.StartAsync"/>.</summary>
     /// <param name="options">The options of the node, which are valid.</param>
     /// <param name="session">The application's session. The run attaches to it while it serves calls.</param>
-    /// <param name="isHosted">See <see cref="NodeSupervisor"/>.</param>
+    /// <param name="isHosted">Whether the node runs in a .NET generic host; see <see cref="NodeSupervisor"/>.</param>
     /// <param name="logger">The logger of the node.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     public static async Task<NodeRun> StartAsync(
@@ -128,8 +128,8 @@ internal sealed class NodeRun : IAsyncDisposable
         {
             if (failure is not OperationCanceledException)
             {
-                // Remove the new files only after a failure. A cancelled start may have announced the node already, so its identity
-                // must stay.
+                // Remove the files that this start has created, such as a new key, only after a failure. A cancelled start may have
+                // announced the node already, so its identity must stay.
                 env.Folder.ForgetNew();
             }
 
@@ -245,8 +245,9 @@ internal sealed class NodeRun : IAsyncDisposable
     }
 
     /// <summary>
-    /// If the log's disk fails or is full, the stored data cannot be relied on. Consensus then ends on this node, and the other nodes
-    /// continue. Gossip, calls and programs continue on this node too, until the disk works again.
+    /// Waits for the Raft loop to fail with a disk error. If the log's disk fails or is full, the stored data cannot be relied on.
+    /// Consensus then ends on this node, and the other nodes continue. Gossip, calls and programs continue on this node too, until the disk
+    /// works again.
     /// </summary>
     /// <exception cref="RestartException">The disk works again, and only a new start can read the log.</exception>
     private async Task WatchDiskAsync(Task loop)

@@ -12,7 +12,8 @@ namespace Wetware.Host.Startup;
 /// for concurrent use.
 /// </summary>
 /// <param name="isHosted">
-/// Whether the node runs in a .NET generic host. It then restarts after a transient fault, and starts while its peers are down.
+/// Whether the node runs in a .NET generic host. It then restarts after a transient fault, and its first start succeeds even while the
+/// configured peers are down.
 /// </param>
 /// <param name="logger">The logger of the node.</param>
 // A CancellationTokenSource without a timer has no resources to release.
@@ -46,7 +47,10 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
     /// <summary>The run that serves calls; null before the first, between two, and after the last.</summary>
     public NodeRun? Running => Session.IsAttached && _run is { Completion.IsCompleted: false } run ? run : null;
 
-    /// <summary>Returns a task that completes with a signal of the latest run, or when the next run has started.</summary>
+    /// <summary>
+    /// Returns a task that completes when the task that <c>signal</c> picks from the latest run completes, or when the next run has
+    /// started.
+    /// </summary>
     public Task OrNextRun(Func<NodeRun, Task> signal)
     {
         var next = _nextRun.Task;

@@ -10,7 +10,7 @@ namespace Wetware.Host.Startup;
 
 /// <summary>
 /// Makes the JIT compile the code of the first write on another core, while the node opens its folder and its listeners. Four fifths of a
-/// start are otherwise compilation on one thread. It touches no state of the node.
+/// start are otherwise compilation on one thread. The warm-up works on in-memory objects of its own, and touches no state of the node.
 /// </summary>
 internal static class WarmUp
 {
@@ -27,7 +27,7 @@ internal static class WarmUp
     }
 
     /// <summary>Exercises the write path, in the order in which a starting node needs the code.</summary>
-    /// <returns>Whether the message was published.</returns>
+    /// <returns>Whether the test message was published and the test entry was committed.</returns>
     public static bool Run() => Publish() & Commit();
 
     /// <summary>

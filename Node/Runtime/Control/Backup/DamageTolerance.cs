@@ -6,6 +6,9 @@ internal enum DamageTolerance
     /// <summary>Entries in which provably only payloads are damaged.</summary>
     Payloads,
 
-    /// <summary>Also well-formed transactions, without their payloads. An operator must agree.</summary>
+    /// <summary>
+    /// Also transactions that can still be parsed, although more than their payloads may be damaged. All their payloads count as lost, so
+    /// an operator must agree.
+    /// </summary>
     Transactions,
 }

@@ -12,9 +12,12 @@ namespace Wetware.Host.Control.Backup;
 /// Locates the damage in a log entry that holds a transaction. Each payload has a checksum of its own. A CRC is linear, so the errors in
 /// the payload checksums explain the error in the whole record's checksum exactly if only payloads are damaged.
 /// </summary>
-/// <param name="Operations">The damaged messages and values: the place in the transaction, and the queue or the key.</param>
+/// <param name="Operations">
+/// The damaged messages and values: the index of the operation in the transaction, and the queue or the key.
+/// </param>
 /// <param name="IsProven">
-/// Whether the rest is known to be sound. Otherwise it is only well-formed, and all its payloads count as damaged.
+/// Whether the rest of the entry is proven to be undamaged. Otherwise the entry can merely be parsed, and all its payloads count as
+/// damaged.
 /// </param>
 internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)> Operations, bool IsProven)
 {

@@ -16,10 +16,12 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Control.Backup;
 
-/// <summary>Checks the files of a data folder other than its log and its key.</summary>
+/// <summary>Checks the files of a data folder other than its log.</summary>
 /// <param name="found">Receives descriptions of what was found.</param>
 /// <param name="problems">Receives the errors.</param>
-/// <param name="progress">Called with the part that is read, the number of bytes read so far, and their total.</param>
+/// <param name="progress">
+/// Called with the name of what is being read, such as "blobs", the number of bytes read so far, and their total.
+/// </param>
 internal sealed class FolderFiles(List<string> found, List<string> problems, Action<string, long, long>? progress)
 {
     public const string KeyName = "identity.pem";
@@ -88,7 +90,10 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
     /// <summary>The maximum number of damaged files of one kind that are reported individually.</summary>
     private const int NamedMax = 100;
 
-    /// <summary>Checks each block against its id, and that each held blob has all its blocks.</summary>
+    /// <summary>
+    /// Checks each block against its id, and that each blob that the node has undertaken to keep (it has a <c>.held</c> file) has all its
+    /// blocks.
+    /// </summary>
     public void VerifyBlobs(string folder)
     {
         var blocks = BlockFile.List(folder).ToDictionary(static block => block.Cid);
@@ -125,7 +130,8 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
     }
 
     /// <summary>
-    /// Verifies the small files. A file without a checksum or signature gets only a syntax check, and the report says so.
+    /// Verifies the small files at the top of the data folder, such as <c>peers</c> and <c>security</c>. A file without a checksum or
+    /// signature gets only a syntax check, and the report says so.
     /// </summary>
     /// <param name="folder">The data folder.</param>
     /// <param name="ns">The cluster's name; null if it is not known.</param>
@@ -168,8 +174,8 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
     /// <summary>Reports security files that are missing although the rest of the data folder shows that they must exist.</summary>
     /// <param name="folder">The data folder.</param>
     /// <param name="key">The file of the node's key.</param>
-    /// <param name="format">The format of its log.</param>
-    /// <param name="hasRevocations">Whether its snapshot contains revocations.</param>
+    /// <param name="format">The format version of the folder's log.</param>
+    /// <param name="hasRevocations">Whether the folder's snapshot contains revocations.</param>
     public void VerifyPresence(string folder, string key, int format, bool hasRevocations)
     {
         var security = Path.Combine(folder, SecurityGuard.FileName);
@@ -190,7 +196,9 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         }
     }
 
-    /// <summary>Null if the file is damaged, cannot be read, or is missing, as in a folder of release 0.1.0.</summary>
+    /// <summary>
+    /// Reads the file <c>security</c>. Returns null if it is damaged, cannot be read, or is missing, as in a folder of release 0.1.0.
+    /// </summary>
     public static SecurityFile? ReadSecurity(string folder)
     {
         try

@@ -19,17 +19,17 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 {
     private const ulong PageBytes = 1 << 20;
 
-    /// <summary>The values that damaged entries have set.</summary>
+    /// <summary>The key and revision of each value that a damaged log entry has written.</summary>
     private readonly List<(byte[] Key, ulong Revision)> _doubted = [];
 
     public GroupState State { get; } = new(payloads);
 
-    /// <summary>Its queues and keys.</summary>
+    /// <summary>The group's queues and keys.</summary>
     public ReplicatedQueues Machine => State.Queues;
 
     public MemberDirectory Members { get; } = new();
 
-    /// <summary>The configuration after the entries of a log.</summary>
+    /// <summary>The Raft configuration after a log was replayed; empty if only a snapshot was loaded.</summary>
     public ConfState Configuration { get; private set; } = ConfState.Empty;
 
     public IReadOnlyList<NodeId> Voters => Configuration.Voters;
@@ -83,10 +83,12 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     }
 
     /// <summary>
-    /// Loads the snapshot of a log, and applies all readable entries, also those that are not known to be committed. If one needs a damaged
-    /// block, the queues with such blocks are emptied just before it, and are in <see cref="Lost"/>.
+    /// Loads the snapshot of a log, and applies all readable entries, also those that are not known to be committed. If an entry needs a
+    /// damaged storage block, the queues with such blocks are emptied just before that entry, and are listed in <see cref="Lost"/>.
     /// </summary>
-    /// <exception cref="IOException">An entry needs a block in a missing file, and no operator has agreed to lose it.</exception>
+    /// <exception cref="IOException">
+    /// An entry needs a block in a missing file, and <c>tolerance</c> does not allow losing that block.
+    /// </exception>
     public static OfflineGroup Replay(WriteAheadLog log, GroupLog stored, PayloadOptions payloads, DamageTolerance tolerance)
     {
         var end = stored.StoredLast;
@@ -115,7 +117,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
             }
             catch (IOException)
             {
-                // The failed entry has partly changed the state, so the next attempt must load it again.
+                // The failed entry has partly changed the state, so the next attempt must load the snapshot again.
                 var canSkip = stuck == LogIndex.Zero && group.Machine.Current.Repair.LacksBlock;
                 stuck = group.Last.Next;
                 group.Dispose();
@@ -170,8 +172,8 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     }
 
     /// <summary>
-    /// Loads a snapshot despite failed checksums; null if it cannot be trusted. The member list has no checksum of its own. It is
-    /// trusted if it has all voters, and damaged payloads explain the failure.
+    /// Loads a snapshot despite failed checksums; null if it cannot be trusted. The member list has no checksum of its own. So the snapshot
+    /// is trusted only if that list has all voters, and damaged payloads are found that explain the failure.
     /// </summary>
     private static OfflineGroup? TryLoadUnverified(WriteAheadLog log, GroupLog stored, PayloadOptions payloads)
     {
@@ -238,7 +240,10 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         return true;
     }
 
-    /// <summary>Reads some entries. From the first damaged one on, it reads one at a time.</summary>
+    /// <summary>
+    /// Reads the next entries of the log. From the first damaged one on, it reads one at a time. Returns false if the next entry cannot be
+    /// read.
+    /// </summary>
     private bool TryReadNext(GroupLog stored, LogIndex end, EntryBuffer entries, out EntryDamage? damage)
     {
         entries.Clear();
@@ -260,8 +265,8 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     }
 
     /// <summary>
-    /// Marks the messages and values that a damaged entry has just stored as damaged. The messages stay for now, because later
-    /// entries refer to them.
+    /// Marks the messages and values that a damaged entry has just stored as damaged. The messages stay for now, because later entries
+    /// refer to them. Returns false if the state cannot be trusted after the entry.
     /// </summary>
     private bool TryCondemn(EntryDamage damage, QueueReply reply)
     {

@@ -12,24 +12,24 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Control.Certificates;
 
 /// <summary>
-/// Replicates certificates: the renewals that an operator hands over, and those that clients have presented. Each is signed, and is stored
+/// Replicates certificates: the renewed ones that an operator sends, and those that clients have presented. Each is signed, and is stored
 /// under an internal key of the key-value store that is named after its peer. Safe for concurrent use.
 /// </summary>
 /// <remarks>
-/// A certificate outlives the connection that has shown it. A client starts a detached program in January, and shows its renewed
-/// certificate to node A in November. In the next February, the program moves to node B, with the certificate of January. B admits the
-/// owner because the certificate of November is replicated. Tokens, delegated capabilities, and nodes that were down are covered in the
-/// same way.
+/// A certificate is needed after the connection that presented it has ended. A client starts a detached program (one that runs on without a
+/// connection) in January, and shows its renewed certificate to node A in November. In the next February, the program moves to node B, with
+/// the certificate of January, which has expired. B admits the program's owner because the certificate of November is replicated. Tokens,
+/// delegated capabilities, and nodes that were down are covered in the same way.
 /// </remarks>
 /// <param name="admission">Receives the stored certificates, and has the presented ones.</param>
 /// <param name="census">Decides which of the presented ones are stored.</param>
 /// <param name="own">Receives the renewals of this node.</param>
-/// <param name="revocations">Has the successions of the authority.</param>
-/// <param name="keys">The keys, as this replica has them.</param>
+/// <param name="revocations">Reads the statements that name the successor keys of the authority.</param>
+/// <param name="keys">The internal keys that store the certificates, read from this node's replica.</param>
 /// <param name="status">Returns the state of that replica.</param>
 /// <param name="ns">The cluster's name.</param>
 /// <param name="time">The clock of the node.</param>
-/// <param name="logger">Logs what was not stored.</param>
+/// <param name="logger">Logs failures to store certificates.</param>
 internal sealed class CertificateBook(
     ClusterAdmission admission,
     CertificateCensus census,
@@ -55,7 +55,7 @@ internal sealed class CertificateBook(
     private readonly Lock _gate = new();
     private readonly LogThrottle _failures = new(linesAtOnce: 1, secondsEach: 3_600, time);
 
-    /// <summary>The renewals that this node has received, and that may not be stored yet.</summary>
+    /// <summary>The renewals that this node has received, and has not yet seen in the replicated state.</summary>
     private readonly ConcurrentDictionary<PeerId, MembershipCertificate> _renewals = new();
     private volatile Content _stored = new(0, []);
     private Task _storing = Task.CompletedTask;
@@ -149,7 +149,8 @@ internal sealed class CertificateBook(
         : null;
 
     /// <summary>
-    /// Starts an attempt to store the pending certificates, unless one is running. The task never fails; the next round retries.
+    /// Starts an attempt to store the pending certificates, unless one is running. The task never fails: after an error, the next periodic
+    /// call of <c>Follow</c> tries again.
     /// </summary>
     private Task StoreAsync(CancellationToken stop)
     {
@@ -182,7 +183,8 @@ internal sealed class CertificateBook(
                 var version = keys.Key(Version);
                 QueueOperation[] all = [QueueOperation.Expect(version, stored.Revision), QueueOperation.Put(version, default), .. changes];
 
-                // After a conflict with another node, this replica needs a moment to get that node's change.
+                // Stop after a conflict with another node's write: this replica needs a moment to get that write. The next call of Follow
+                // tries again.
                 isDone = changes.Length == 0 || !await keys.CommitAsync(all, limit.Token).ConfigureAwait(false);
             }
         }
@@ -213,7 +215,8 @@ internal sealed class CertificateBook(
         var room = CertificateLimits.SeenMax - stored.Certificates.Count;
         foreach (var seen in admission.Certificates.Where(one => one.End > now && !_renewals.ContainsKey(one.Peer) && IsNews(one, stored)))
         {
-            // Nodes present their certificates to each other directly. So a node's certificate is stored only to replace a stored one.
+            // Nodes present their certificates to each other directly. So a node's certificate is stored only to replace a stored one, or
+            // if this node runs work on that node's behalf.
             if (stored.Certificates.ContainsKey(seen.Peer) || (census.HasAccount(seen) && room-- > 0))
             {
                 yield return Put(seen);
@@ -244,6 +247,8 @@ internal sealed class CertificateBook(
     private QueueOperation Put(MembershipCertificate certificate) =>
         QueueOperation.Put(keys.Key(Peers + certificate.Peer), certificate.Bytes);
 
-    /// <summary>The certificates in the replica, at least as new as a revision of the key <see cref="Version"/>.</summary>
+    /// <summary>
+    /// The certificates in the replica, and the revision that the key <see cref="Version"/> had just before they were read.
+    /// </summary>
     private sealed record Content(ulong Revision, Dictionary<PeerId, MembershipCertificate> Certificates);
 }

@@ -58,7 +58,10 @@ internal sealed class AccessAssessor(
         }
     }
 
-    /// <summary>Assesses a revocation or a succession. One that is in effect already has no effects.</summary>
+    /// <summary>
+    /// Assesses a revocation, or a succession: the naming of the authority's next key. The assessment is empty if the statement is already
+    /// in force.
+    /// </summary>
     /// <exception cref="WetwareException">The statement is invalid, or there is no majority.</exception>
     public async Task<Assessment> AssessAsync(ReadOnlyMemory<byte> signed, CancellationToken stop)
     {
@@ -231,7 +234,10 @@ internal sealed class AccessAssessor(
         bool Ends(PeerId peer, MembershipCertificate? certificate) => certificate?.Issuer == key && admission.NeedsCertificate(peer);
     }
 
-    /// <summary>The best certificate of each peer among those that some nodes know.</summary>
+    /// <summary>
+    /// Returns the best certificate of each peer among those that the given nodes know: from the newest key of the authority, and then with
+    /// the latest expiry.
+    /// </summary>
     private Dictionary<PeerId, MembershipCertificate> Collect(IEnumerable<Holdings?> nodes) =>
         nodes
             .SelectMany(static node => node?.Certificates ?? [])

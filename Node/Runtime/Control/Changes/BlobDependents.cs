@@ -10,7 +10,7 @@ namespace Wetware.Host.Control.Changes;
 /// <summary>
 /// Finds the pinned blobs that a change affects: blobs whose last copy is on a leaving node, and blobs whose owner loses access.
 /// </summary>
-/// <param name="pins">Returns the keys of the pins, read linearizably or not.</param>
+/// <param name="pins">Returns the internal keys that store the pins. They are read linearizably if the argument is true.</param>
 /// <param name="blobs">Copies blobs.</param>
 /// <param name="holdings">Asks the nodes what they hold.</param>
 /// <param name="hosts">The running nodes.</param>
@@ -46,7 +46,8 @@ internal sealed class BlobDependents(Func<bool, ReservedKeys> pins, BlobService 
     }
 
     /// <summary>
-    /// Copies the blobs of which a node has the last copy to other nodes, without waiting for the regular check of the pins.
+    /// Copies the blobs of which a node has the last copy to other nodes, without waiting for the periodic check that restores missing
+    /// copies.
     /// </summary>
     public async Task DrainAsync(PeerId node, CancellationToken stop)
     {

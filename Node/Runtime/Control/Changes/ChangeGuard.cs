@@ -10,8 +10,9 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Control.Changes;
 
 /// <summary>
-/// Makes an operator's changes, unless their assessment has a critical effect that is not confirmed. The assessment and the change are two
-/// steps, so two changes at the same moment can have an effect that neither has alone. Safe for concurrent use.
+/// Makes an operator's changes, unless their assessment (a prediction of their effects) has a critical effect and the operator has not
+/// forced them. The assessment and the change are two steps, so two changes at the same moment can have an effect that neither has alone.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class ChangeGuard(
     RaftGroup first,
@@ -32,7 +33,7 @@ internal sealed class ChangeGuard(
 
     public PolicyHandler Policies => policies;
 
-    /// <exception cref="WetwareException">The policy is invalid, or would open the cluster.</exception>
+    /// <exception cref="WetwareException">The policy is invalid, or would give clients unrestricted access and is not forced.</exception>
     public async Task SetPolicyAsync(string text, bool isForced, CancellationToken stop)
     {
         if (!isForced)
@@ -41,7 +42,8 @@ internal sealed class ChangeGuard(
             RequireHarmless(new(change.Effects), "--open");
             if (change.After is null)
             {
-                // There is no policy to remove. Storing the removal could remove one that another operator sets at this moment.
+                // Removing an existing policy was refused above, so there is none to remove. Storing the removal could remove one that
+                // another operator sets at this moment.
                 return;
             }
         }
@@ -49,7 +51,9 @@ internal sealed class ChangeGuard(
         await policies.SetAsync(text, stop).ConfigureAwait(false);
     }
 
-    /// <exception cref="WetwareException">The statement is invalid, or would end a majority or give up the last copy of something.</exception>
+    /// <exception cref="WetwareException">
+    /// The statement is invalid, or it is not forced and would cost a group its majority or lose the last copy of some data.
+    /// </exception>
     public async Task RevokeAsync(ReadOnlyMemory<byte> statement, bool isForced, CancellationToken stop)
     {
         if (!isForced)
@@ -61,8 +65,8 @@ internal sealed class ChangeGuard(
     }
 
     /// <summary>Runs the next step of an operator's request to change the members, such as a removal or a drain.</summary>
-    /// <param name="order">The order.</param>
-    /// <param name="askLeader">Takes the step that changes the members.</param>
+    /// <param name="order">The operator's request.</param>
+    /// <param name="askLeader">Asks the leader to take the next step of the request.</param>
     /// <param name="stop">Cancels the call.</param>
     public async Task<Verdict> OrderAsync(MemberOrder order, Func<Task<Verdict>> askLeader, CancellationToken stop)
     {

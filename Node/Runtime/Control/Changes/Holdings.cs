@@ -4,13 +4,14 @@ using Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Changes;
 
-/// <summary>What one node has that is not replicated.</summary>
+/// <summary>The blobs and certificates that one node has outside the replicated state.</summary>
 /// <param name="Blobs">The pinned blobs that it holds.</param>
 /// <param name="Certificates">Its own certificate, and those that peers have shown to it.</param>
 internal sealed record Holdings(IReadOnlyCollection<Cid> Blobs, IReadOnlyList<ReadOnlyMemory<byte>> Certificates)
 {
     /// <summary>
-    /// The maximum number of certificates that are sent, a few megabytes in all. An assessment lists far fewer clients anyway.
+    /// The maximum number of peers' certificates that a node reports, a few megabytes in all. Further ones are left out. The assessment of
+    /// a change shows far fewer clients anyway.
     /// </summary>
     public const int CertificatesMax = 4_096;
 

@@ -17,7 +17,7 @@ internal sealed class HoldingsReader(IHosts hosts, BlobService blobs, ClusterAdm
             [key.Certificate, .. admission.Certificates.Take(Holdings.CertificatesMax).Select(static shown => shown.Bytes)]
         );
 
-    /// <summary>Returns null if the node does not answer, or its release lacks the call.</summary>
+    /// <summary>Asks a node for its holdings. Returns null if the node does not answer, or runs a release that lacks this RPC.</summary>
     public async Task<Holdings?> AskAsync(PeerId node, CancellationToken stop)
     {
         if (node == hosts.Self)

@@ -4,8 +4,8 @@ using Wetware.Protocol.Changes;
 namespace Wetware.Host.Control.Changes;
 
 /// <summary>
-/// Assesses how a change affects one kind of resource that depends on a node or an account, such as detached programs. A module can
-/// implement it. Safe for concurrent use.
+/// Assesses how a change affects one kind of resource that depends on a node or an account, such as detached programs. These resources are
+/// the dependents. A module can implement this interface. Safe for concurrent use.
 /// </summary>
 internal interface IDependents
 {

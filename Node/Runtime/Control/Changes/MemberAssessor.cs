@@ -45,7 +45,7 @@ internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IR
 
     /// <summary>
     /// Assesses the transfer of a voter's vote to another member. This destroys nothing, so it needs no confirmation: a running voter
-    /// becomes a learner and keeps its data, and one that is down can return later. Until then, data that is only on that node is
+    /// becomes a learner and keeps its data, and one that is down can return later. Until it returns, data that is only on that node is
     /// unavailable.
     /// </summary>
     /// <exception cref="WetwareException">There is no such member.</exception>
@@ -61,7 +61,7 @@ internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IR
         ]);
     }
 
-    /// <summary>The effects on everything except the Raft groups, such as programs and blobs.</summary>
+    /// <summary>Returns the effects of a member's loss on programs, blobs and everything else that is not a Raft group.</summary>
     public Task<List<Effect>> AskDependentsAsync(NodeId member, LossKind kind, CancellationToken stop) =>
         AskDependentsAsync(member, kind, isLinear: first.Status.Leader != NodeId.None, stop);
 
@@ -73,8 +73,8 @@ internal sealed class MemberAssessor(RaftGroup first, GroupSurveyor surveyor, IR
 
     private async Task<List<Effect>> AskDependentsAsync(NodeId member, LossKind kind, bool isLinear, CancellationToken stop)
     {
-        // A node that has returned with an empty disk has the same peer id, but a new member id. Losing the old id does not affect its
-        // data.
+        // A node that has returned with an empty disk has the same peer id, but a new member id. Programs and blobs belong to the peer id,
+        // so losing one of its two member ids does not affect them.
         var peer = first.Directory.Find(member)?.Peer ?? PeerId.None;
         if (peer.IsNone || first.Directory.Members.Any(other => other.Peer == peer && other.Node != member))
         {

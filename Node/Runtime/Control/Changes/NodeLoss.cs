@@ -8,10 +8,10 @@ internal enum LossKind
     /// <summary>It stops, and may return with its data folder.</summary>
     Stop,
 
-    /// <summary>It keeps running, and hands over what it can.</summary>
+    /// <summary>It keeps running, but its votes, programs and data move to other nodes as far as possible.</summary>
     Drain,
 
-    /// <summary>It leaves for good, with its data folder.</summary>
+    /// <summary>It leaves for good, and the cluster loses its data folder.</summary>
     Removal,
 }
 

@@ -5,8 +5,12 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Control.Changes;
 
-/// <summary>Stands in for the programs module on a node that lacks it. Such a node sees that there are programs, but cannot read them.</summary>
-/// <param name="keys">Returns the keys of programs, read linearizably or not.</param>
+/// <summary>
+/// Stands in for the programs module on a node that lacks it. Such a node sees that there are programs, but cannot read them.
+/// </summary>
+/// <param name="keys">
+/// Returns the internal keys that store the detached programs. They are read linearizably if the argument is true.
+/// </param>
 internal sealed class UncheckedPrograms(Func<bool, ReservedKeys> keys) : IDependents
 {
     public Task<IEnumerable<Effect>> AssessAsync(NodeLoss loss, CancellationToken stop) =>

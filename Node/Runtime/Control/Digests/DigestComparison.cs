@@ -11,7 +11,7 @@ namespace Wetware.Host.Control.Digests;
 /// <param name="Ours">The digest of this replica after the same entry.</param>
 internal sealed record DigestComparison(NodeId Member, Release Release, ReplicaDigest Theirs, ulong Ours)
 {
-    /// <summary>The lowest index at which the member is known to differ, if it does.</summary>
+    /// <summary>The lowest log index at which the two digests are known to differ. Meaningful only if <c>Differs</c> is true.</summary>
     public LogIndex Since { get; init; } = Theirs.Index;
 
     public bool Differs => Theirs.Digest != Ours;

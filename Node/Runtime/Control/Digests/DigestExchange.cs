@@ -19,8 +19,8 @@ namespace Wetware.Host.Control.Digests;
 internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release release)
 {
     /// <summary>
-    /// Compares replicas with those of a member. The result omits groups for which the two have no digest at a common index. It is empty if
-    /// the member does not answer.
+    /// Compares this node's replicas with those of another member. The result omits groups for which the two have no digest at a common
+    /// index. It is empty if the member does not answer.
     /// </summary>
     /// <param name="member">The other member.</param>
     /// <param name="asked">For each group, an index that this node has applied.</param>
@@ -38,7 +38,7 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
                 .ConfigureAwait(false);
             return await loop.CallAsync(GroupInfo.First, () => digests
                         .Select(one => (one.Group, Theirs: one.Digest, Ours: Find(one.Group, one.Digest.Index)))
-                        // Another term at the same index is a fork of the log, which the consensus itself handles.
+                        // Another term at the same index is a fork of the log, which the Raft layer handles. Leave it out of the result.
                         .Where(static one => (one.Ours?.Index, one.Ours?.Term) == (one.Theirs.Index, one.Theirs.Term))
                         .Select(one => (one.Group, new DigestComparison(member, theirs, one.Theirs, one.Ours!.Value.Digest)))
                         .ToList())
@@ -89,7 +89,8 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
         }
         catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
         {
-            // Release 0.1.0 reports only its latest digests. The last applied entry of a ready replica has the current term.
+            // Release 0.1.0 reports only its latest digests, without their entries' terms. So use only ready replicas: their last applied
+            // entry has the current term.
             using var answer = remote.Status(all: true, limit);
             var replicas = GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
             return (

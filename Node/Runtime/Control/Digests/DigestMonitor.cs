@@ -8,8 +8,10 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Control.Digests;
 
 /// <summary>
-/// Compares the digests (state hashes) of this node's replicas with those of the other members, once a second. A leader asks all members of
-/// its group, the others ask the voters. A group whose replicas have agreed at its last entry costs no further call.
+/// Compares the digests (state hashes) of this node's replicas with those of the other members, in one round a second. A leader asks all
+/// members of its group, the others ask the voters. Once the replicas of a group agree at the last applied entry, no more calls are made
+/// until another entry is applied. If this node's replica differs from the majority, the node restarts to replace its log with a copy from
+/// the others.
 /// </summary>
 /// <param name="loop">The groups of this node.</param>
 /// <param name="exchange">Asks the other members.</param>
@@ -34,10 +36,12 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
     private long _round;
 
     /// <summary>Compares until the node stops.</summary>
-    /// <param name="marker">Tells the next start to replace the log.</param>
-    /// <param name="canReplace">Whether there is room to set the log aside.</param>
+    /// <param name="marker">The file that tells the next start to replace the log.</param>
+    /// <param name="canReplace">Returns whether the old log can be set aside. The data folder keeps only a few such logs.</param>
     /// <param name="stop">Ends the work.</param>
-    /// <exception cref="RestartException">A replica is in the minority, and a start replaces it.</exception>
+    /// <exception cref="RestartException">
+    /// A replica of this node differs from the majority. The node must restart, which replaces it.
+    /// </exception>
     public async Task RunAsync(DivergenceMarker marker, Func<bool> canReplace, CancellationToken stop)
     {
         var marked = marker.Read();
@@ -149,7 +153,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
         var before = group.Mismatch.State;
         var verdict = DigestVerdict.Of(status.Node, release, status.Voters, replica.Comparisons);
         replica.DivergedAt = before == DigestState.Diverged ? replica.DivergedAt ?? status.Commit : null;
-        // A replica that has diverged serves again only when a majority confirms its state, not when its peers fall silent.
+        // A replica that has diverged serves clients again only when a majority confirms its state, not when its peers fall silent.
         if (before == DigestState.Diverged && verdict.State != before && !replica.IsConfirmed(status))
         {
             replica.Verdict = replica.Verdict with { IsRepairable = false };
@@ -222,7 +226,7 @@ internal sealed class DigestMonitor(RaftLoop loop, DigestExchange exchange, Rele
 
         /// <summary>
         /// Records a member's latest comparison. Agreement at an earlier index does not replace a mismatch: a member that is behind
-        /// may simply not have reached it.
+        /// may simply not have reached the index of the mismatch.
         /// </summary>
         public void Add(DigestComparison result, long round)
         {

@@ -4,18 +4,20 @@ using Wetware.Protocol;
 namespace Wetware.Host.Control.Digests;
 
 /// <summary>What a replica concludes from the digests (state hashes) of the other members.</summary>
-/// <param name="State">Where the replica stands.</param>
+/// <param name="State">Whether the replicas agree and, if not, which side has the majority.</param>
 /// <param name="Finding">What differs, and what follows from it; empty if nothing does.</param>
-/// <param name="IsRepairable">Whether the replica may be replaced: a majority that runs the same build has another state.</param>
+/// <param name="IsRepairable">
+/// Whether it is safe to discard the replica and copy it from the others: a majority that runs the same build has another state.
+/// </param>
 internal sealed record DigestVerdict(DigestState State, string Finding, bool IsRepairable = false)
 {
     public static DigestVerdict Agreed { get; } = new(DigestState.Agreed, "");
 
     /// <summary>Judges a replica.</summary>
-    /// <param name="self">The member that has it.</param>
+    /// <param name="self">The member that has the replica.</param>
     /// <param name="own">The build of that member.</param>
     /// <param name="voters">The voters of the group.</param>
-    /// <param name="comparisons">At most one for each other member.</param>
+    /// <param name="comparisons">The replica's comparisons with other members, at most one for each.</param>
     public static DigestVerdict Of(
         NodeId self,
         Release own,

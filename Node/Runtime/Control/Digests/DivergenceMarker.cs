@@ -5,8 +5,9 @@ using Wetware.Host.Platform.Storage;
 namespace Wetware.Host.Control.Digests;
 
 /// <summary>
-/// The file <c>log/diverged</c>, which names a group whose replica differs from the majority and may be replaced. The file is in the log's
-/// folder, so it disappears when that folder is moved aside for the replacement.
+/// The file <c>log/diverged</c>, which names a group whose replica differs from the majority and which the next start is allowed to replace
+/// with a copy from the other members. The file is in the log's folder, so it disappears when that folder is moved aside for the
+/// replacement.
 /// </summary>
 /// <param name="folder">The data folder.</param>
 /// <param name="logger">Logs a failure to change the file.</param>
@@ -18,7 +19,7 @@ internal sealed class DivergenceMarker(DataFolder folder, ILogger logger)
     public GroupId? Read() => ulong.TryParse(_file.ReadText(), out var group) ? new GroupId(group) : null;
 
     /// <summary>Writes the marker for a group, or deletes the marker if the group is null.</summary>
-    /// <returns>Whether that has worked.</returns>
+    /// <returns>False if the file could not be changed.</returns>
     public bool Write(GroupId? group)
     {
         try

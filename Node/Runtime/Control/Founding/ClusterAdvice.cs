@@ -3,8 +3,8 @@ using Wetware.Core;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// Advice for an operator about separate clusters that have the same name, and about lost voters. No advice may destroy the last copy of
-/// any data: it never asks to empty a folder, only to use a new one.
+/// Advice for an operator about separate clusters that have the same name, and about lost voters. Following the advice must never destroy
+/// the last copy of any data. So the advice never asks to empty a folder, only to use a new one.
 /// </summary>
 internal static class ClusterAdvice
 {

@@ -9,9 +9,9 @@ namespace Wetware.Host.Control.Founding;
 
 /// <summary>
 /// What the gossip records of other nodes show about this node's cluster: a second cluster with the same name, or voters that lost their
-/// data. Each node judges only for itself: what others say about its data decides nothing.
+/// data. Each node judges only for itself: no node accepts another node's verdict about its data.
 /// </summary>
-/// <param name="Kinship">The relation to the most important other cluster.</param>
+/// <param name="Kinship">The relation of this cluster to the other one; the most severe relation if there are several others.</param>
 /// <param name="Condition">What an operator should know and do; null if there is nothing.</param>
 internal readonly record struct ClusterEvidence(Kinship Kinship, HealthCondition? Condition)
 {
@@ -20,9 +20,9 @@ internal readonly record struct ClusterEvidence(Kinship Kinship, HealthCondition
 
     /// <summary>Compares this node with the others.</summary>
     /// <param name="own">The ids of the clusters from which this node's data descends.</param>
-    /// <param name="status">The status of its group.</param>
-    /// <param name="members">The members of its group.</param>
-    /// <param name="others">The records of all other nodes.</param>
+    /// <param name="status">The status of this node's replica of group 1, the Raft group of all members.</param>
+    /// <param name="members">The members of that group.</param>
+    /// <param name="others">The gossip records of all other nodes.</param>
     /// <param name="folder">The data folder of this node.</param>
     public static ClusterEvidence Judge(
         Lineage own,
@@ -49,7 +49,9 @@ internal readonly record struct ClusterEvidence(Kinship Kinship, HealthCondition
         return new(Kinship.Same, isUnled ? JudgeVoters(status, members, others, folder) : null);
     }
 
-    /// <summary>Finds the voters whose hosts came back without their data.</summary>
+    /// <summary>
+    /// Returns a health condition if so many voters came back without their data that the others are no majority; otherwise null.
+    /// </summary>
     private static HealthCondition? JudgeVoters(
         GroupStatus status,
         MemberDirectory members,

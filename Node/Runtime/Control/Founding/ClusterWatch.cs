@@ -11,12 +11,13 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// Announces from which cluster the data of this node comes, and compares it with the announcements of the others. So nodes notice within
-/// seconds when there is a second cluster with their name. If this node's cluster has no data, the node may abandon it and restart to join
-/// the other one. Otherwise, the node tells an operator what to do.
+/// Announces by gossip from which cluster the data of this node comes (its lineage), and compares that with the announcements of the other
+/// nodes. So nodes notice within seconds when there is a second cluster with their name. If this node's cluster has no data, the node
+/// abandons it and restarts to join the other one. If both are empty, the one with the lower id continues. Otherwise, the node tells an
+/// operator what to do.
 /// </summary>
-/// <param name="consensus">The consensus of this node. It receives the advice.</param>
-/// <param name="table">The announcements.</param>
+/// <param name="consensus">The Raft layer of this node. It receives the advice as a health condition.</param>
+/// <param name="table">The routing table, which has the announcements of the other nodes.</param>
 /// <param name="folder">The data folder of this node.</param>
 /// <param name="logger">The log.</param>
 internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, DataFolder folder, ILogger logger)
@@ -86,16 +87,19 @@ internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, D
                 }
             }
 
-            // A node without a cluster wakes at the next change, so that it announces its data as soon as it is a member. If it
-            // died as a voter before that, the others would think that it has lost its data.
+            // A node without a cluster wakes at the next change, so that it announces its lineage as soon as it is a member. If it became a
+            // voter and died before that announcement, the others would think that it has lost its data.
             var pulse = consensus.Loop.Jobs.Pulse.NextAsync(s_interval, stop);
             await (own.Id == 0 ? Task.WhenAny(changed, pulse).Unwrap() : pulse).ConfigureAwait(false);
             stop.ThrowIfCancellationRequested();
         }
     }
 
-    /// <summary>Waits until a member of a cluster has found this node. Members look for a host that lost its disk.</summary>
-    /// <returns>False if none has done so in this time.</returns>
+    /// <summary>
+    /// Waits until a member of a cluster has found this node. Members keep dialling the addresses of their voters and former voters, in
+    /// case a host there has lost its disk.
+    /// </summary>
+    /// <returns>False if no member has found this node within <c>listening</c>.</returns>
     public async Task<bool> IsExpectedAsync(TimeSpan listening, CancellationToken stop)
     {
         using var limit = stop.WithTimeout(listening, consensus.Loop.Time);
@@ -117,8 +121,9 @@ internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, D
     }
 
     /// <summary>
-    /// Compares this node's cluster with the others. A rival cluster is critical for a lone member that was told to join: writes to
-    /// this node would never reach the intended cluster.
+    /// Compares this node's cluster with the others. If clients have written to both (they are rivals), and this node is the only member of
+    /// its cluster but was started with addresses to join, the condition is critical: writes to this node would never reach the intended
+    /// cluster.
     /// </summary>
     private ClusterEvidence Judge(Lineage own)
     {

@@ -9,15 +9,15 @@ using Wetware.Host.Platform.Net;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// Dials the addresses of former voters. A host there may have lost its disk, and start again without knowing its cluster. The leader dials
-/// them, or all voters if there is no leader. Current voters need no such search, because members connect to them all the time. The
-/// connection pool limits the rate.
+/// Dials the addresses of former voters. A host there may have lost its disk, and start again without knowing its cluster. The leader does
+/// the dialling; if there is no leader, every voter does. Current voters need no such search, because members connect to them all the time.
+/// The connection pool limits the rate.
 /// </summary>
-/// <param name="group">The group, which remembers a few former voters.</param>
+/// <param name="group">Group 1, the Raft group of all members. It remembers the addresses of a few former voters.</param>
 /// <param name="table">The known nodes.</param>
 /// <param name="pool">The connections to other nodes. It reports when another node answers than the expected one.</param>
 /// <param name="pulse">The shared timer that starts each round.</param>
-/// <param name="introduce">Receives the address of a former voter that answers, but is not known.</param>
+/// <param name="introduce">Receives the address of a former voter that answers, but is not in the routing table.</param>
 internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool pool, Pulse pulse, Action<Multiaddr> introduce)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);

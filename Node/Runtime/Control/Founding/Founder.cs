@@ -9,11 +9,11 @@ namespace Wetware.Host.Control.Founding;
 /// exist. Then the members of that cluster look for it at its address (see <see cref="FormerVoters"/>). So the node first listens for them.
 /// </summary>
 /// <param name="consensus">The consensus of this node, which is not a member yet.</param>
-/// <param name="watch">Knows whether there is a cluster.</param>
+/// <param name="watch">Knows whether another node already has a cluster with this name.</param>
 /// <param name="logger">The log.</param>
 internal sealed class Founder(IFoundingMember consensus, ClusterWatch watch, ILogger logger)
 {
-    /// <param name="listening">How long the node listens.</param>
+    /// <param name="listening">How long the node waits for members of an existing cluster before it founds one; zero for no wait.</param>
     /// <param name="stop">Ends the work.</param>
     public async Task RunAsync(TimeSpan listening, CancellationToken stop)
     {

@@ -3,11 +3,14 @@ using Wetware.Core.Multiformats;
 
 namespace Wetware.Host.Control.Founding;
 
-/// <summary>Elects one founder among nodes with empty data folders. Without I/O, and its safety depends on no clock.</summary>
+/// <summary>
+/// Elects one founder among nodes with empty data folders. This class does no I/O, and the safety of the election depends on no clock.
+/// </summary>
 /// <remarks>
-/// A quorum is the expected number of nodes, and more than half of all that are listed. A node that sees a quorum, and no lower peer id,
-/// becomes a candidate with a new ballot. It founds the cluster when a quorum votes for that ballot. A node changes its vote only after the
-/// candidate has withdrawn the ballot, which never returns, or after its address is no longer listed.
+/// A quorum is at least the expected number of nodes, and also more than half of the listed nodes: those at the addresses of the
+/// <c>Join</c> option. A node that sees a quorum, and no lower peer id than its own, becomes a candidate with a new ballot, a random
+/// number. It founds the cluster when a quorum votes for that ballot. A node changes its vote only after the candidate has withdrawn the
+/// ballot, which is never used again, or after the candidate's address is no longer listed.
 /// <para>
 /// For example, A to E expect three nodes. B and C vote for A, which founds the cluster and is cut off before they learn that. B sees a
 /// quorum in C, D and E. But B and C keep their votes until they hear from A, so there is no second cluster.
@@ -18,7 +21,7 @@ namespace Wetware.Host.Control.Founding;
 /// <param name="newBallot">Returns a random number.</param>
 internal sealed class FounderElection(PeerId self, int expected, Func<ulong> newBallot)
 {
-    /// <summary>The addresses whose last answer was that there is a cluster.</summary>
+    /// <summary>The addresses of the nodes whose last answer was that a cluster already exists.</summary>
     private readonly HashSet<Multiaddr> _members = [];
 
     /// <summary>
@@ -34,7 +37,9 @@ internal sealed class FounderElection(PeerId self, int expected, Func<ulong> new
 
     /// <summary>Handles the answers of the others.</summary>
     /// <param name="survey">The answers.</param>
-    /// <param name="mayVote">False while members of an earlier cluster have time to find this node.</param>
+    /// <param name="mayVote">
+    /// False during the wait after the start, which gives the members of an existing cluster time to find this node.
+    /// </param>
     /// <returns>Whether this node founds the cluster; if not, also a description of what it waits for.</returns>
     public (bool Founds, string Awaited) Step(FoundingSurvey survey, bool mayVote)
     {

@@ -9,13 +9,20 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Control.Founding;
 
-/// <summary>What the nodes at all addresses of <see cref="RuntimeOptions.Join"/> have answered. A name stands for all its addresses.</summary>
+/// <summary>
+/// What the nodes at all addresses of <see cref="RuntimeOptions.Join"/> have answered. A DNS name stands for all the addresses to which it
+/// resolves.
+/// </summary>
 /// <param name="Answers">One for each address at which a node has answered.</param>
-/// <param name="Listed">All addresses; null if a name could not be resolved, so that no address is known to be gone.</param>
+/// <param name="Listed">
+/// All addresses that were asked. Null if a DNS name could not be resolved: the list is then incomplete, so a missing address proves
+/// nothing.
+/// </param>
 /// <param name="Silent">The number of nodes that have not answered.</param>
 /// <param name="Silence">The error of one node that has not answered; null if all have answered.</param>
 /// <param name="Refusal">
-/// The error from an address at which a process listens but refuses this node; null if there is none. That process may be a member.
+/// The error from an address at which a process listens but refuses this node; null if there is none. That process might be a member of an
+/// existing cluster.
 /// </param>
 internal sealed record FoundingSurvey(
     IReadOnlyList<(Multiaddr Address, PeerId Peer, FoundingState State)> Answers,

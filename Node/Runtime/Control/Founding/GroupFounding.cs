@@ -12,8 +12,8 @@ namespace Wetware.Host.Control.Founding;
 /// Bootstraps a Raft group on this node, or abandons the group while it has no data. Its methods must be called on the Raft loop.
 /// </summary>
 /// <param name="id">The group.</param>
-/// <param name="node">Its consensus.</param>
-/// <param name="machine">Its state, which is still empty.</param>
+/// <param name="node">The group's Raft instance on this node.</param>
+/// <param name="machine">The group's replicated state.</param>
 /// <param name="log">Its log.</param>
 /// <param name="level">The cluster level (version of the replicated behaviour and data format) of a new group.</param>
 internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState machine, ILogWriter log, int level)
@@ -23,7 +23,7 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState m
 
     /// <summary>Makes this node the only voter of a new group, unless it has joined one in the meantime.</summary>
     /// <param name="self">This node.</param>
-    /// <param name="then">Receives whether this has worked. Called on the Raft loop.</param>
+    /// <param name="then">Receives whether the group was founded. Called on the Raft loop.</param>
     public void Found(MemberInfo self, Action<bool> then)
     {
         Invariant.Check(IsBlank(machine.Digest));
@@ -40,7 +40,7 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState m
         );
     }
 
-    /// <summary>Elects this node if it is the only voter.</summary>
+    /// <summary>Makes this node campaign for leadership at once, if it is the only voter.</summary>
     public void Lead()
     {
         if (node.ConfState is { Voters: [var only], VotersOutgoing.IsEmpty: true } && only == node.Id)
@@ -51,8 +51,8 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState m
 
     /// <summary>
     /// Abandons this node's empty cluster, so that the node can restart and join another one. Stops the Raft loop by throwing, but only if
-    /// the state is blank and all log entries are applied. No acknowledged write is lost: a majority stores each one, and those nodes fail
-    /// this test.
+    /// the state is blank and all log entries are applied. No acknowledged write is lost: a majority stores each one, and a node that
+    /// stores one has a state that is not blank, or an unapplied entry.
     /// </summary>
     /// <returns>False if the group continues.</returns>
     /// <exception cref="GaveWayException">The group has ended on this node.</exception>

@@ -8,8 +8,8 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Control.Groups;
 
 /// <summary>
-/// Collects the health conditions of other members, by asking all of them once a second while a <see cref="ClusterAlert"/> lasts. Safe for
-/// concurrent use.
+/// Collects the health conditions of other members, by asking all of them once a second while a <see cref="ClusterAlert"/> lasts. That is a
+/// bit in the leader's heartbeats which says that some member or group has a problem. Safe for concurrent use.
 /// </summary>
 internal sealed class ClusterMonitor : IAsyncDisposable
 {
@@ -33,13 +33,14 @@ internal sealed class ClusterMonitor : IAsyncDisposable
         }
     }
 
-    /// <summary>Raised after each round with the unresponsive members of the groups that have lost their majority.</summary>
+    /// <summary>Raised after each round. Its argument lists the unresponsive members of the groups that have lost their majority.</summary>
     public event Action<NodeId[]>? Missing;
 
     public IEnumerable<HealthCondition> Conditions => _first.Alert.IsRaised ? _conditions : [];
 
     /// <summary>
-    /// The memory alarms that apply to a group. Until a survey shows which member raised an alarm, the alarm applies to all groups.
+    /// The memory alarms (signals that a member is short of memory) that apply to a group. Until a survey shows which member raised an
+    /// alarm, the alarm applies to all groups.
     /// </summary>
     public MemoryAlarms AlarmsOf(GroupId group) =>
         _first.Alarms is not MemoryAlarms.None and var alarms && !_spared.Contains(group) ? alarms : MemoryAlarms.None;

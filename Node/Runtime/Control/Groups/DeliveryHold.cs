@@ -14,7 +14,8 @@ namespace Wetware.Host.Control.Groups;
 /// <summary>
 /// Pauses, for a backup, the delivery of messages between Raft groups and the addition of groups. The copies of the groups are then
 /// consistent whenever each is taken: a message is either still in its outbox (the sending group's internal queue), or already recorded as
-/// delivered in the target group. Clients are not paused. The hold expires if its node fails.
+/// delivered in the target group. Clients are not paused. The pause, called a hold, is a key with a time to live in each group. So it ends
+/// by itself if the node that makes the backup fails.
 /// </summary>
 internal sealed class DeliveryHold : IAsyncDisposable
 {
@@ -37,7 +38,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
     }
 
     /// <summary>Pauses the deliveries of a group. If another backup holds the group, waits for that hold to end.</summary>
-    /// <exception cref="WetwareException">The group does not answer, or the other hold lasts.</exception>
+    /// <exception cref="WetwareException">The group does not answer, or another backup or a split keeps the group for too long.</exception>
     public async Task AddAsync(GroupId group, CancellationToken stop)
     {
         Invariant.Check(!_stop.IsCancellationRequested);
@@ -95,7 +96,7 @@ internal sealed class DeliveryHold : IAsyncDisposable
             })
         );
 
-    /// <summary>The revision of this hold in a group; zero if it has expired.</summary>
+    /// <summary>The revision of this hold's key in a group; zero if the key has expired or belongs to another hold.</summary>
     private async Task<ulong> FindAsync(GroupId group, CancellationToken stop) =>
         (await _queues.AskAsync(QueueQuery.Get(Outbox.Hold).In(group), stop).ConfigureAwait(false)).Keys is [var key]
         && key.Value.Span.SequenceEqual(_own)

@@ -6,8 +6,8 @@ using Wetware.Protocol.Members;
 namespace Wetware.Host.Control.Groups;
 
 /// <summary>
-/// Lets a node that no longer receives the placement of groups, such as a removed member, ask which replicas it can delete. One call at a
-/// time.
+/// Lets a node that no longer receives the placement of groups, such as a removed member, ask which replicas it can delete. Not safe for
+/// concurrent use.
 /// </summary>
 internal sealed class FormerMember(RaftGroup first, GroupPeers peers)
 {

@@ -18,7 +18,8 @@ namespace Wetware.Host.Control.Groups;
 internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, GroupSites sites, QueueDirectory homes, GroupRouter groups)
 {
     /// <summary>
-    /// The maximum number of attempts to change the directory during conflicts. Together they take longer than opening a backup does.
+    /// The maximum number of attempts to change the directory while other writes conflict. A backup blocks changes while it is being
+    /// opened, so the attempts together last longer than that.
     /// </summary>
     private const int AttemptsMax = 300;
 
@@ -90,8 +91,11 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         );
     }
 
-    /// <summary>Adds a group, and orders that queues of another one move there. Repeating the order has no effect.</summary>
-    /// <returns>The names of these queues.</returns>
+    /// <summary>
+    /// Starts a split: adds the group <c>target</c>, and records that queues of <c>source</c> are to move there. Repeating the call during
+    /// the split has no effect.
+    /// </summary>
+    /// <returns>The names of the queues that move.</returns>
     /// <exception cref="WetwareException">The groups or the queues cannot be used for this split, or a group has no quorum.</exception>
     public async Task<string[]> SplitAsync(GroupId source, GroupId target, string[] names, int replicas, bool isDry, CancellationToken stop)
     {
@@ -114,7 +118,8 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
             return [.. all.IntersectBy(running.Queues, static queue => queue.Id.Value).Select(static queue => queue.Name)];
         }
 
-        // Move only queues that are in the directory. A queue is not in it if a concurrent creation in another group won its name.
+        // Move only queues that group 1's list of queue locations has. A queue is missing from it if a queue with the same name was created
+        // in another group at the same time, and got the name.
         var placed = (await homes.ListAsync().ConfigureAwait(false)).Select(static queue => queue.Id).ToHashSet();
         var moving = SplitPlan.Choose(
             all.Where(queue => source == GroupInfo.First || placed.Contains(queue.Id with { Group = source })),
@@ -136,7 +141,8 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
         {
             Require(target.Value == (ulong)places.Count + 2, "the groups have changed meanwhile; see 'ww group ls'");
             var place = new Planner(members, places).Add(target, replicas, moving.Sum(static queue => (long)queue.Stats.Bytes));
-            // Require as many replicas as the source has, or as were asked for, so that the queues are not less safe than before.
+            // Require as many replicas as the source has, so that the queues are not less safe than before, unless the operator has asked
+            // for fewer.
             var needed = Math.Min(replicas, places.Find(one => one.Id == source)?.Wanted.Length ?? groups.First.Group.Status.Voters.Length);
             return place?.Wanted.Length >= needed
                 ? [place]
@@ -148,7 +154,7 @@ internal sealed class GroupAdmin(GroupDirectory directory, GroupPeers peers, Gro
     }
 
     /// <summary>Cancels the split that is in progress, if there is one.</summary>
-    /// <exception cref="WetwareException">It is too late, or the first group has no quorum.</exception>
+    /// <exception cref="WetwareException">The split has already copied its queues, or the first group has no quorum.</exception>
     public async Task CancelSplitAsync(CancellationToken stop)
     {
         var cancel = QueueCommand.Transact(

@@ -14,11 +14,11 @@ namespace Wetware.Host.Control.Groups;
 /// <summary>
 /// Moves Raft groups to their planned members. Runs on the leader of the first group (group 1), which stores the directory: the placement
 /// of all other groups. It plans moves, asks each group's leader for the next membership change, and records completed moves. All its state
-/// is in the directory, so the next leader can continue. One round at a time.
+/// is in the directory, so the next leader can continue. Calls of <c>RunRoundAsync</c> must not overlap.
 /// </summary>
 /// <param name="loop">The groups of this node.</param>
 /// <param name="first">The first group.</param>
-/// <param name="directory">The places of the other groups.</param>
+/// <param name="directory">The planned members of the other groups.</param>
 /// <param name="peers">The other members.</param>
 /// <param name="groups">Carries out commands in any group.</param>
 /// <param name="surveyor">Finds out where the groups are.</param>
@@ -43,7 +43,8 @@ internal sealed class GroupController(
     /// idle follower.
     /// </summary>
     /// <returns>
-    /// The index at which the wanted voters and the spares (standby learners) are the only members. Otherwise, zero and the reason.
+    /// A log index once the wanted voters and the spares (standby learners) are the group's only members. Until then, zero and a note that
+    /// says what the group waits for.
     /// </returns>
     /// <exception cref="WetwareException">The node has no replica, or the group no leader.</exception>
     public static async Task<(LogIndex Index, string Note)> SteerAsync(
@@ -110,7 +111,8 @@ internal sealed class GroupController(
             return (LogIndex.Zero, "it has no leader; see 'ww group ls'");
         }
 
-        // A wanted member, such as the group's founder, may have left the cluster. It is a voter already, so its id is enough.
+        // A wanted member, such as the group's founder, might have left the cluster, so that its addresses are unknown. It is a voter of
+        // the group already, so its id is enough.
         MemberInfo[] wanted =
         [
             .. place.Wanted.Select(id => first.Directory.Find(id) ?? first.Directory.Members.First() with { Node = id, Addresses = [] }),

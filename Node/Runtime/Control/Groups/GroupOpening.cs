@@ -46,7 +46,7 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
 
     /// <summary>
     /// After a recovery, reconciles the group with group 1's directory of queues. Frees the names of queues that the group has lost, and
-    /// deletes queues whose deletion or move the group has lost.
+    /// deletes queues that the directory no longer places in this group: the recovery has undone their deletion or move.
     /// </summary>
     private async Task MatchDirectoryAsync(CancellationToken stop)
     {
@@ -77,7 +77,8 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
     }
 
     /// <summary>
-    /// Changes the directory if the group's entry is unchanged. So a deposed controller cannot remove queues that clients have used since.
+    /// Commits changes to group 1, but only if this group's placement entry is unchanged. So a deposed leader of group 1 that still runs
+    /// these steps cannot remove queues that clients have used since.
     /// </summary>
     private async Task CommitAsync(IEnumerable<QueueOperation> changes, CancellationToken stop)
     {

@@ -17,7 +17,7 @@ namespace Wetware.Host.Control.Groups;
 /// member, in a new <see cref="GroupEpoch"/>. This class only writes the group's entry in the placement directory; that member and the
 /// <see cref="GroupController"/> do the rest. Safe for concurrent use.
 /// </summary>
-/// <param name="directory">The places of the groups.</param>
+/// <param name="directory">The planned members of each group.</param>
 /// <param name="surveyor">Finds the remaining replicas.</param>
 /// <param name="groups">Reaches the groups.</param>
 /// <param name="restartMachine">Returns the operations that restart the application's state machine in a group, if it has one.</param>
@@ -28,7 +28,7 @@ internal sealed class GroupRecovery(
     Func<GroupId, Task<QueueOperation[]>> restartMachine
 )
 {
-    /// <returns>The member that continues the group.</returns>
+    /// <returns>The member from which the group restarts.</returns>
     /// <exception cref="WetwareException">The group does not need a recovery, or cannot be recovered in this way.</exception>
     public async Task<NodeId> OrderAsync(GroupId id, bool drops, bool isDry, CancellationToken stop)
     {
@@ -76,8 +76,8 @@ internal sealed class GroupRecovery(
     }
 
     /// <summary>
-    /// Surveys the replicas, and retries briefly if the group has none. An operator often starts the surviving node just before the
-    /// recovery, and that node takes a moment to answer.
+    /// Surveys the replicas, and retries briefly if no replica of the group answers. An operator often starts the surviving node just
+    /// before the recovery, and that node takes a moment to answer.
     /// </summary>
     private async Task<ClusterSurvey> SurveyAsync(GroupId id, bool drops, CancellationToken stop)
     {

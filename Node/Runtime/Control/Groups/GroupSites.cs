@@ -6,10 +6,12 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Host.Control.Groups;
 
-/// <summary>Describes the members of the cluster for the planner. Safe for concurrent use.</summary>
+/// <summary>
+/// Describes the members of the cluster for the planner, which chooses the members of each Raft group. Safe for concurrent use.
+/// </summary>
 /// <param name="members">Their identities.</param>
 /// <param name="describe">Returns their state. Only the leader of group 1 knows for how long they have been silent.</param>
-/// <param name="deadAfter">The silence after which other nodes take the replicas of a member.</param>
+/// <param name="deadAfter">How long a member must be silent before its replicas are rebuilt on other nodes.</param>
 internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyList<MemberStatus>>> describe, TimeSpan deadAfter)
 {
     private volatile Dictionary<(NodeId, GroupId), LogIndex> _applied = [];

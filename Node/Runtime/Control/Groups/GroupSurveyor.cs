@@ -10,10 +10,10 @@ namespace Wetware.Host.Control.Groups;
 /// Reads the planned placement of all Raft groups (the directory), and asks all members about their replicas. Safe for concurrent use.
 /// </summary>
 /// <param name="first">Group 1, which every member replicates.</param>
-/// <param name="directory">The places of the other groups.</param>
+/// <param name="directory">The planned members of the other groups.</param>
 /// <param name="peers">The other members.</param>
 /// <param name="sites">Describes the members for the planner.</param>
-/// <param name="eligible">Returns the eligible members of each group that is restricted to some members.</param>
+/// <param name="eligible">Returns, for each group that has an application's state machine, the members that can run it.</param>
 internal sealed class GroupSurveyor(
     RaftGroup first,
     GroupDirectory directory,

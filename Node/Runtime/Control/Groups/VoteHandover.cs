@@ -21,9 +21,9 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
     private const int NamedMax = 10;
 
     /// <summary>
-    /// The maximum number of times that a leaving node, which was ready, asks the members again when no majority answers. After a
-    /// partition, Raft can already work over connections that the other members opened, while this node's own dials still back off for up
-    /// to three seconds.
+    /// The maximum number of times that a node asks the members again when no majority answers. It applies only if the node leaves for good
+    /// and was ready when its stop began. After a partition, Raft can already work over connections that the other members opened, while
+    /// this node's own dials still back off for up to three seconds.
     /// </summary>
     private const int RepeatsMax = 40;
 
@@ -32,8 +32,8 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
     private volatile bool _wasReady;
 
     /// <summary>
-    /// Whether a vote of this node may move: the node leaves for good, or one of its groups is changing voters or has a member of the
-    /// cluster that is not a voter.
+    /// Whether a vote of this node could move to another member: the node leaves for good, or one of its groups is changing voters, or the
+    /// cluster has a member that is not a voter of one of these groups.
     /// </summary>
     private bool MayMove =>
         leaves || loop.Status.Any(group => group.IsJoint || first.Directory.Members.Any(member => !group.Voters.Contains(member.Node)));
@@ -48,7 +48,9 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
         }
     }
 
-    /// <summary>Waits until nothing more will move. If that takes too long, or a group still needs this node, it logs the risk.</summary>
+    /// <summary>
+    /// Waits until no more votes of this node will move. If that takes too long, or a group still needs this node, it logs the risk.
+    /// </summary>
     public async Task FinishAsync(CancellationToken limit)
     {
         if (first.Departure == Departure.None)
@@ -103,8 +105,8 @@ internal sealed class VoteHandover(RaftLoop loop, RaftGroup first, GroupSurveyor
     }
 
     /// <summary>
-    /// Warns if this stop puts a group at risk although the operator expects no outage. That happens when a surge deployment of a single
-    /// application instance leaves two voters, or when a scale-in leaves more voters than running instances.
+    /// Warns if this stop puts a group at risk although the operator expects no outage. That happens when a rolling update that starts the
+    /// new instance before it stops the only old one leaves two voters, or when a scale-in leaves more voters than running instances.
     /// </summary>
     private async Task WarnIfNeededAsync(CancellationToken limit)
     {

@@ -18,8 +18,8 @@ namespace Wetware.Host.Control.Machines;
 
 /// <summary>
 /// Registers this node's application state machines in the replicated directory. On the leader of the first group (group 1), it also
-/// assigns each new machine a Raft group, switches versions, and completes the changes that operators request. All its state is in the
-/// directory, so the next leader can continue. One round at a time.
+/// assigns each new machine a Raft group, switches each machine to new versions of its code, and completes the changes that operators
+/// request. All its state is in the directory, so the next leader can continue. Calls of <c>RunRoundAsync</c> must not overlap.
 /// </summary>
 /// <param name="registered">The machines of this node.</param>
 /// <param name="first">The first group.</param>
@@ -27,7 +27,7 @@ namespace Wetware.Host.Control.Machines;
 /// <param name="groups">The directory of groups.</param>
 /// <param name="router">Reaches the groups.</param>
 /// <param name="sites">Describes the members for the planner.</param>
-/// <param name="versions">Decides about new versions.</param>
+/// <param name="versions">Decides when a machine can switch to a new version.</param>
 internal sealed class MachinePlacement(
     IReadOnlyList<MachineRegistration> registered,
     RaftGroup first,
@@ -85,7 +85,8 @@ internal sealed class MachinePlacement(
 
     private Func<Task>? NextStep(MachineRecord record, List<GroupPlace> places, List<MachineHost> hosts, CancellationToken stop)
     {
-        // Nothing to do until the group is founded. That changes the directory, which starts another round.
+        // Nothing to do until the machine's group is founded (bootstrapped). The founding changes the directory, which starts another
+        // round.
         if (places.Find(place => place.Id == record.Group) is not { IsFounded: true } place)
         {
             return null;

@@ -9,7 +9,7 @@ internal static class BackupDamage
     /// <summary>The maximum number of damaged items of one group that get a warning each.</summary>
     private const int NamedMax = 16;
 
-    /// <summary>How long the search of a group can delay a backup.</summary>
+    /// <summary>How long the search for damage in one group can delay a backup. Then the search ends, with a warning.</summary>
     private static readonly TimeSpan s_searchMax = TimeSpan.FromMinutes(1);
 
     /// <summary>

@@ -12,10 +12,10 @@ using Wetware.Rpc;
 namespace Wetware.Host.Control.Members;
 
 /// <summary>
-/// Tells clients why they can trust this node, and where they can continue when it fails. Every client gets this, whatever its rights,
-/// because a failover must not depend on the policy. Safe for concurrent use.
+/// Gives clients this node's certificate, so that they can verify the node, and the addresses of other nodes, to which they can fail over.
+/// Every client gets this, whatever its rights, because a failover must not depend on the policy. Safe for concurrent use.
 /// </summary>
-/// <param name="group">The group, whose leader clients need.</param>
+/// <param name="group">Group 1, the Raft group of all members. Clients are told its leader.</param>
 /// <param name="loop">All groups of this node.</param>
 /// <param name="table">The known nodes.</param>
 /// <param name="certificate">Returns the membership certificate of this node.</param>
@@ -33,7 +33,7 @@ internal sealed class ClientGuide(
     /// </summary>
     private const int AddressesEachMax = 8;
 
-    /// <summary>Completes the answer to a login.</summary>
+    /// <summary>Adds the addresses, the certificate, and a capability for later updates to the answer to a login.</summary>
     public void Welcome(Terminal.LoginResults.Builder login)
     {
         using var guide = Guide.Client.Serve(this);
@@ -67,7 +67,7 @@ internal sealed class ClientGuide(
             }
         }
 
-        // Add members from the Raft directory too: after a start, gossip can take seconds to find them.
+        // Add members from the replicated member list too: after a start, gossip can take seconds to find them.
         foreach (var member in group.Directory.Members.Where(member => !nodes.Exists(node => node.Peer == member.Peer)))
         {
             nodes.AddRange(member.Addresses.Take(AddressesEachMax).Select(address => (address, member.Peer)));

@@ -65,7 +65,8 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             }
             else
             {
-                // A backup of one group outlives a restart, as long as it is the latest snapshot.
+                // This node no longer has the backup open, perhaps after a restart. A backup that consists only of group 1 can still be
+                // reopened, as long as it is the latest snapshot.
                 opened[GroupInfo.First] = await Own.OpenLatestAsync(GroupInfo.First).ConfigureAwait(false);
             }
 
@@ -187,7 +188,8 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             using var cut = new ClusterCut(queues, Own);
             List<GroupId> groups;
 
-            // The hold blocks new groups, other backups, and splits, which a restore could not continue.
+            // The hold pauses the deliveries between groups. It also blocks new groups, other backups, and splits of groups: a restore
+            // could not continue a split.
             var hold = new DeliveryHold(queues);
             await using (hold.ConfigureAwait(false))
             {
@@ -196,8 +198,9 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                 await Task.WhenAll(groups.Select(group => hold.AddAsync(group, stop))).ConfigureAwait(false);
                 if (!await cut.TryTakeAsync([GroupInfo.First, .. groups], stop).ConfigureAwait(false))
                 {
-                    // No consistent cut is possible, so copy group 1 last. Keys and locks are in group 1 by default, so its copy then
-                    // contains the writes that belong to each acknowledged message.
+                    // A leader's release cannot take part in a consistent cut, so copy the groups one by one, and group 1 last. Keys and
+                    // locks are in group 1 by default, so if the backup shows a message as acked, it also has the writes that the message's
+                    // handler made before the ack.
                     await OpenAllAsync(groups, parts, OpenAnyAsync, stop).ConfigureAwait(false);
                     parts[GroupInfo.First] = await Own.OpenAsync(GroupInfo.First).ConfigureAwait(false);
                     await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);

@@ -11,7 +11,8 @@ namespace Wetware.Host.Control.Members;
 
 /// <summary>
 /// Captures the states of several groups as one consistent cut: if they hold a write, they hold every write that was acknowledged before it
-/// began. The leaders take the steps of <see cref="Consensus.Snapshots.GroupCut"/> together.
+/// began. The leaders take the steps of <see cref="Consensus.Snapshots.GroupCut"/> together: all pause their writes, and then all capture
+/// their states.
 /// </summary>
 internal sealed class ClusterCut : IDisposable
 {
@@ -62,7 +63,8 @@ internal sealed class ClusterCut : IDisposable
                     return false;
                 }
 
-                // Distant members need longer: 150 ms twice, then 300 ms, 600 ms, and so on.
+                // Distant members need a longer pause, so it grows with the attempts that were too slow: 150 ms twice, then 300 ms, 600 ms,
+                // and so on.
                 var pause = Math.Min(PauseMillisecondsMin << Math.Max(0, late - 1), Consensus.Limits.BackupPauseMillisecondsMax);
                 if (await AttemptAsync(leaders, pause, stop).ConfigureAwait(false))
                 {
@@ -232,7 +234,8 @@ internal sealed class ClusterCut : IDisposable
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
             stop.ThrowIfCancellationRequested();
-            // Wrap the failure, so that the client does not take the loss of this connection for the loss of its own.
+            // Wrap the failure, so that the backup's client does not mistake a lost connection to that leader for the loss of its own
+            // connection.
             var reason = limit.IsCancellationRequested ? "it does not answer" : failure.Message;
             throw new WetwareException(FailureReason.Unavailable, $"member {part.Leader}, the leader of group {part.Group}: {reason}");
         }

@@ -12,7 +12,10 @@ namespace Wetware.Host.Control.Members;
 /// <param name="pool">Opens connections to other nodes.</param>
 internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
 {
-    /// <summary>The timeout for a member's health report. It includes the time that the member takes to probe its links.</summary>
+    /// <summary>
+    /// The timeout for a member's health report. It includes the time that the member takes to probe its links (its network paths to the
+    /// other members).
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(4.5);
 
     /// <summary>How long a direct connection may take before other members are asked to relay one.</summary>
@@ -77,8 +80,8 @@ internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
         {
             var direct = AskAsync(member, peer, addresses.Where(PeerPool.IsDialled), limit.Token);
 
-            // A member with a bad link takes seconds to report. So use a probe of the link, not the report's delay, to decide about
-            // a relay.
+            // A member with a bad link takes seconds to report. So a slow report does not mean that this node needs a relay to reach the
+            // member. A probe of the link decides that.
             var link = consensus.LinkMonitor.ProbeAsync(member);
             await ((Task)link.WaitAsync(s_headStart, pool.Time, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var isUp = link.IsCompleted && (await link.ConfigureAwait(false)).State == LinkState.Up;
@@ -128,7 +131,8 @@ internal sealed class ClusterHealth(ILocalMember consensus, PeerPool pool)
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException or IOException or Capnp.DecodeException)
         {
-            // No report. The probes of the links to the member say why; if those are up, its release has no health reports.
+            // No report. The probes of the links to the member say why; if the links are up, the member runs a release without health
+            // reports.
             return null;
         }
     }

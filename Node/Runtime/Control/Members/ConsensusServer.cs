@@ -16,9 +16,11 @@ namespace Wetware.Host.Control.Members;
 /// Passes messages from another member to the Raft loop. A member speaks only for itself: messages that name another sender are refused.
 /// </summary>
 /// <param name="peer">The other member.</param>
-/// <param name="route">The route to that member over the same connection; null if the member has to offer it.</param>
+/// <param name="route">
+/// The route to that member over the same connection; null if the member has yet to provide it, by calling <c>AttachAsync</c>.
+/// </param>
 /// <param name="consensus">The groups of this node.</param>
-/// <param name="handlers">Answer the calls that are not Raft's own.</param>
+/// <param name="handlers">The handlers of the calls that carry no Raft message, such as joins and backups.</param>
 internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember consensus, PeerHandlers handlers) : Wire.Consensus.IServer
 {
     private volatile Route? _route = route;
@@ -51,8 +53,8 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
             return ValueTask.CompletedTask;
         }
 
-        // The RPC return need not be sent at once: this node soon sends a Raft message on the same connection, at the latest after
-        // a heartbeat.
+        // The RPC's return message need not be flushed at once. It can leave with the next Raft message on the same connection, which this
+        // node sends at the latest after a heartbeat interval.
         call.Untyped.AnswerCanWait = _route is { } back && consensus.Links.Uses(new NodeId(call.Params.Node), back);
         var arrived = ArrayPool<RaftEvent>.Shared.Rent(messages.Count);
         var count = 0;
@@ -129,8 +131,8 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
             throw new WetwareException(FailureReason.Unavailable, "its state is not that of the cluster");
         }
 
-        // Learn from the caller that the entry is committed. After a restart this member may not know, and no leader may be elected
-        // until the caller is repaired.
+        // Learn from the caller that the entry at From is committed. After a restart, this member might not know that. And it might not
+        // learn it from a leader, if none can be elected until the caller is repaired.
         var from = new LogIndex(call.Params.From);
         var term = new Term(call.Params.Term);
         await consensus.Loop.CallAsync(group, () => consensus.Loop.Find(group)?.LearnCommitted(from, term)).ConfigureAwait(false);

@@ -10,7 +10,7 @@ namespace Wetware.Host.Control.Members;
 
 /// <summary>
 /// Takes the steps of a <see cref="GroupCut"/> for the member that makes a backup. A cut pauses the group's writes briefly, so that all
-/// groups capture their states at one moment. It ends when the last reference is released.
+/// groups capture their states at one moment. The cut ends when the last RPC reference to this server is released.
 /// </summary>
 internal sealed class CutServer : Wire.Consensus.Cut.IServer, IDisposable
 {
@@ -63,8 +63,8 @@ internal sealed class CutServer : Wire.Consensus.Cut.IServer, IDisposable
             {
                 isTaken = _cut.TryCapture();
 
-                // Post an empty event, so that the Raft loop runs again: in this iteration, the group has already checked its waiting
-                // commands.
+                // Post an empty event, so that the Raft loop runs again: in this iteration, the group has already checked whether its
+                // paused commands can proceed.
                 _replica.Post(static () => { });
             })
             .ConfigureAwait(false);
@@ -98,7 +98,8 @@ internal sealed class CutServer : Wire.Consensus.Cut.IServer, IDisposable
     private void End() => _replica.Post(_cut.End);
 
     /// <summary>
-    /// Runs a step on the Raft loop; false if the replica has left this node. A replica that is reserved stays until the cut ends.
+    /// Runs a step on the Raft loop; false if the replica has left this node. Once <c>ReadyAsync</c> has reserved the replica, it stays on
+    /// this node until the cut ends.
     /// </summary>
     private Task<bool> OnLoopAsync(Func<bool> step) => Loop.CallAsync(Id, () => Loop.Find(Id) == _replica.Group && step());
 }

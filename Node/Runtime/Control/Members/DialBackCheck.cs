@@ -18,7 +18,10 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
     /// <summary>How long a request waits for the check. The check then continues, so that the next request may get the result.</summary>
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a node may be silent before it gets the error. Hosts on which many nodes start together are slow.</summary>
+    /// <summary>
+    /// How long a node can leave connection attempts unanswered before it is told that it is unreachable. This is long, because hosts on
+    /// which many nodes start together are slow.
+    /// </summary>
     private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(10);
 
     /// <summary>
@@ -32,7 +35,7 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
 
     private readonly ConcurrentDictionary<PeerId, Way> _ways = new();
 
-    /// <summary>What to do about the nodes that asked, but cannot be reached.</summary>
+    /// <summary>One health condition, with advice, for each node that has recently asked for a check and cannot be reached.</summary>
     public IEnumerable<HealthCondition> Conditions =>
         _ways
             .Values.Where(way => clock.GetElapsedTime(way.AskedAt) < s_shown)
@@ -114,7 +117,9 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
         way.Condition = new(ConditionKind.Unreachable, default, $"{what}; {verb} it with another '--advertise'");
     }
 
-    /// <summary>The state of the checks of one other node. Its requests may overlap, and the last one wins.</summary>
+    /// <summary>
+    /// The state of the checks of one other node. That node's requests can overlap, and then the last one to write a property wins.
+    /// </summary>
     private sealed class Way
     {
         private readonly Lock _gate = new();
@@ -130,7 +135,9 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
 
         public HealthCondition? Condition { get; set; }
 
-        /// <summary>Starts a check, unless one is in progress or has just ended.</summary>
+        /// <summary>
+        /// Starts a check, unless one is in progress or was started less than <c>s_fresh</c> ago. Returns the latest check.
+        /// </summary>
         public Task Check(Func<Task> start, TimeProvider clock)
         {
             lock (_gate)

@@ -10,14 +10,19 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Members;
 
-/// <summary>The commands of one request from a follower. They enter the log together, and their outcomes leave together. Reused.</summary>
+/// <summary>
+/// The commands that a follower has forwarded to the leader in one request. They are proposed together, and their outcomes are returned
+/// together. Instances are pooled.
+/// </summary>
 internal sealed class ForwardedCommands
 {
     private readonly List<ReadOnlyMemory<byte>> _commands = [];
     private readonly List<RaftEvent> _prepared = [];
     private readonly List<(ValueTask<Outcome> Outcome, PooledBuffer Reply)> _pending = [];
 
-    /// <summary>Answers the call. It needs no thread of the pool, so the leader's application cannot hold it up.</summary>
+    /// <summary>
+    /// Answers the call. It needs no thread-pool thread, so an application that starves the leader's thread pool cannot delay it.
+    /// </summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public static async ValueTask ServeAsync(
         RaftLoop loop,

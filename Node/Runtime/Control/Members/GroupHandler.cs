@@ -130,8 +130,8 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
     }
 
     /// <summary>
-    /// Tells a current or former member where the groups are, so that it can delete its other replicas. A caller whose data has another
-    /// cluster id gets nothing: after a recovery, its replicas may be the only ones left.
+    /// Tells a current or former member where the groups are, so that it can delete its replicas of groups that have moved away. A caller
+    /// whose data has another cluster id gets nothing: after a recovery, its replicas may be the only ones left.
     /// </summary>
     public async ValueTask PlacesAsync(CallContext<Wire.Consensus.PlacesParams.Reader, Wire.Consensus.PlacesResults.Builder> call)
     {

@@ -11,7 +11,7 @@ internal static class GroupStatusCodec
 {
     /// <param name="list">Creates the list in the message, with the given length.</param>
     /// <param name="loop">The Raft loop.</param>
-    /// <param name="groups">Their status.</param>
+    /// <param name="groups">The status of each group.</param>
     /// <param name="release">The build of the node.</param>
     public static void Write(
         Func<int, StructListBuilder<GroupStatus.Builder>> list,

@@ -47,7 +47,8 @@ internal sealed class JoinHandler(RaftLoop loop, NodeId self, MemberHandler hand
         {
             if (IsOther(loop.Find(status.Group)!.Directory.History, call.Params.History))
             {
-                // The caller has the data of another cluster. It finds that out itself, from the announcements of all nodes.
+                // The caller has the data of another cluster. It finds that out itself, from the cluster ids that all nodes announce by
+                // gossip.
                 continue;
             }
 
@@ -104,7 +105,10 @@ internal sealed class JoinHandler(RaftLoop loop, NodeId self, MemberHandler hand
 
     private static bool IsMember(GroupStatus status, NodeId node) => status.Voters.Contains(node) || status.Learners.Contains(node);
 
-    /// <summary>Why a node that asks will not become a member soon; null if it will, or if it is one.</summary>
+    /// <summary>
+    /// Returns why a node that asks to join will not become a member soon; empty if the reason is unknown. Null if it will become one, or
+    /// already is one.
+    /// </summary>
     private string? WhyNotAdmitted(GroupStatus status, MemberInfo member)
     {
         if (IsMember(status, member.Node))

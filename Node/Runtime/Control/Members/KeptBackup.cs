@@ -46,7 +46,9 @@ internal sealed class KeptBackup : IDisposable
         }
     }
 
-    /// <summary>Called when a backup is finished or broken.</summary>
+    /// <summary>
+    /// Releases the backup with this id, if it is the kept one. Called when its client has finished reading it, or a read has failed.
+    /// </summary>
     public void Forget(ulong id)
     {
         lock (_gate)

@@ -6,8 +6,8 @@ namespace Wetware.Host.Control.Members;
 
 /// <summary>
 /// Decides whose Raft messages this node accepts. A member accepts them only from members that it knows, so that an outsider cannot depose
-/// the leader or replace entries. In group 1, it accepts any sender in three cases: it is not a member itself; it is the only voter; or it
-/// has had no leader for long, so that all other members may have been replaced while it was away. Safe for concurrent use.
+/// the leader or replace entries. In group 1, this node accepts any sender in three cases: this node is not a member; it is the only voter;
+/// or it has had no leader for a long time, which can mean that all other members were replaced while it was away. Safe for concurrent use.
 /// </summary>
 /// <param name="loop">The groups of this node.</param>
 /// <param name="time">The clock.</param>
@@ -16,7 +16,10 @@ internal sealed class KnownSenders(RaftLoop loop, TimeProvider time)
     /// <summary>How long a member must be without a leader before it accepts unknown senders. An election takes a second or two.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <summary>A leader sends heartbeats more often than this. After a longer pause, the wait starts again.</summary>
+    /// <summary>
+    /// After a longer gap than this between messages from unknown senders, the wait of <c>Patience</c> starts again. A real leader sends
+    /// heartbeats more often.
+    /// </summary>
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();

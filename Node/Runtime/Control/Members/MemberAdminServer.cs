@@ -91,7 +91,7 @@ internal sealed class MemberAdminServer(
         var change = call.Params.Change;
         return change.Which switch
         {
-            // Check HasChange: a missing change would decode as an empty policy, and so remove the cluster's policy.
+            // HasChange must be checked, because a missing change would decode as an empty policy, and so remove the cluster's policy.
             AdminChange.Which.Policy when call.Params.HasChange => new(
                 guard.SetPolicyAsync(PeerText.Read(change.Policy), isForced: true, call.Cancellation)
             ),

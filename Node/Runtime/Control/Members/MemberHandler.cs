@@ -139,7 +139,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
         return await DescribeAsync(id).ConfigureAwait(false);
     }
 
-    /// <summary>Handles an order on the leader.</summary>
+    /// <summary>Handles an order on this node, which should be the leader.</summary>
     /// <exception cref="RpcException">The node has no such group.</exception>
     public Task<Verdict> CarryOutAsync(MemberOrder order)
     {
@@ -157,7 +157,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
                 : verdict;
     }
 
-    /// <summary>Handles an order through the leader.</summary>
+    /// <summary>Handles an order on this node if it leads, and otherwise forwards it to the leader.</summary>
     /// <exception cref="RpcException">The node has no such group.</exception>
     public async Task<Verdict> OrderAsync(MemberOrder order, CancellationToken cancellationToken)
     {

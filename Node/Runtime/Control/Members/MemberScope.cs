@@ -7,7 +7,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Control.Members;
 
 /// <summary>The member administration service of one session. It checks the session's rights, and then passes each call on.</summary>
-/// <param name="members">All members.</param>
+/// <param name="members">Carries out the calls. All sessions share it.</param>
 /// <param name="rights">The rights of the session.</param>
 internal sealed class MemberScope(MemberAdminServer members, SessionRights rights) : MemberAdmin.IServer
 {

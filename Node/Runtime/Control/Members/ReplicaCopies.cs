@@ -24,7 +24,7 @@ internal sealed class ReplicaCopies(Backups backups, GroupRouter router)
 
     /// <summary>Opens the latest snapshot, which must have a certain index.</summary>
     /// <param name="group">The group.</param>
-    /// <param name="index">The index.</param>
+    /// <param name="index">The log index that the snapshot must have. Otherwise the call throws.</param>
     /// <param name="opened">Called once the snapshot is open. From then on, the group can safely take a newer one.</param>
     public async Task<BackupCopy> OpenAtAsync(GroupId group, LogIndex index, Action opened)
     {

@@ -18,7 +18,7 @@ internal sealed class ClusterSurvey
 
     /// <param name="replicas">The replicas of the nodes that have answered.</param>
     /// <param name="sites">The members.</param>
-    /// <param name="places">The directory, with the hosts of machines.</param>
+    /// <param name="places">The planned placement of each group other than group 1, with the members that can run its machine.</param>
     public ClusterSurvey(IEnumerable<GroupStatus> replicas, List<Site> sites, IEnumerable<GroupPlace> places)
     {
         Replicas = replicas.ToLookup(static replica => replica.Group);
@@ -69,7 +69,7 @@ internal sealed class ClusterSurvey
     /// <summary>The leader with the latest term; null if no replica leads.</summary>
     public GroupStatus? LeaderOf(GroupId group) => Replicas[group].Where(static one => one.IsLeader).MaxBy(static one => one.Term);
 
-    /// <summary>The replica that knows the latest members; null if none has answered.</summary>
+    /// <summary>The replica with the highest applied index, which has the latest Raft configuration; null if none has answered.</summary>
     public GroupStatus? LatestOf(GroupId group) => Replicas[group].MaxBy(static one => one.Applied);
 
     /// <summary>The replicas of a group, without those from before its last recovery.</summary>
@@ -128,7 +128,7 @@ internal sealed class ClusterSurvey
             Replica = node.Node,
         };
 
-    /// <summary>The members that have not answered, of the groups that have lost their majority.</summary>
+    /// <summary>The members that have not answered and belong to a group that has lost its majority.</summary>
     public IEnumerable<NodeId> FindMissing() =>
         Places.Where(place => FindLost(place) is not null).SelectMany(static place => place.Holders).Distinct().Where(node => !IsUp(node));
 

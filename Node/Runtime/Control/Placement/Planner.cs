@@ -6,11 +6,11 @@ using Wetware.Protocol;
 namespace Wetware.Host.Control.Placement;
 
 /// <summary>
-/// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has its replicas, none votes on a node
-/// that stops or is drained, they are in different zones, all nodes have equally many replicas, and all lead equally many groups. Among
-/// equal nodes, the one with less traffic gets the next replica. Traffic alone moves nothing, so the placement comes to rest. A node gets a
-/// replica only if its disk has room for it. A spare is a standby learner that can take over a vote. The planner has no clock and no
-/// randomness.
+/// Chooses the members and leaders of groups, for one round. Its goals, in this order: every group has all its replicas, no voter is on a
+/// node that stops or is drained, the replicas of a group are in different zones, all nodes have equally many replicas, and all nodes lead
+/// equally many groups. Among equal nodes, the one with less traffic gets the next replica. Traffic alone moves nothing, so the placement
+/// comes to rest. A node gets a replica only if its disk has room for it. A spare is a standby learner that can take over a vote. The
+/// planner has no clock and no randomness.
 /// </summary>
 internal sealed class Planner
 {
@@ -31,8 +31,8 @@ internal sealed class Planner
     private const long LowWatermarkBytes = 2 * FreeBytesMin;
 
     /// <summary>
-    /// A move for balance must leave this many bytes free on the new node, so that the replica need not move away again soon. A repair
-    /// needs less.
+    /// A move for balance must leave this many bytes free on the new node, so that the replica need not move away again soon. A move that
+    /// replaces a lost replica needs only <c>FreeBytesMin</c>.
     /// </summary>
     private const long HighWatermarkBytes = 2 * LowWatermarkBytes;
 
@@ -276,7 +276,10 @@ internal sealed class Planner
             : null;
     }
 
-    /// <summary>Takes a replica off a drained member, or off a disk that fills if another node has ample room.</summary>
+    /// <summary>
+    /// Moves a replica off a drained member. Also moves one off a nearly full disk, if another node keeps <c>HighWatermarkBytes</c> free
+    /// with it. Returns the new voters; null if nothing moves.
+    /// </summary>
     private ImmutableArray<NodeId>? Evacuate(GroupPlace place)
     {
         foreach (var member in place is { IsMoving: false, IsStuck: false } ? place.Wanted : [])
@@ -309,8 +312,8 @@ internal sealed class Planner
             var others = members.Remove(member);
             var next = Best(others, needs) ?? node;
             var gain = (Zones: Neighbours(node.Zone, others) - Neighbours(next.Zone, others), Replicas: node.Replicas - next.Replicas);
-            // Only a node with at least the mean number of replicas in its zone gives one up for balance. A node with fewer would only be
-            // given a replica again later.
+            // A node gives up a replica for balance only if it has at least as many as the average node in its zone. A node with fewer
+            // would only be given a replica again later.
             var isLoaded = (long)node.Replicas * node.Zone.Open.Count >= node.Zone.Replicas;
             if (gain.CompareTo(most) > 0 && (gain.Zones > 0 || isLoaded))
             {
@@ -379,8 +382,8 @@ internal sealed class Planner
             }
         }
 
-        // A group without a leader cannot move. Its new replicas do not count as arrivals, so that they do not block the moves of other
-        // groups.
+        // A group without a leader cannot move. Its new replicas do not count towards ArrivalsMax, so that they do not block the moves of
+        // other groups.
         var canMove = !place.Coming.IsEmpty && !place.IsStuck;
         foreach (var member in place.Wanted)
         {

@@ -20,7 +20,7 @@ internal sealed class QuorumEffects(ClusterSurvey survey)
         FirstVoters.Contains(member) ? OfLostReplicas(member).Prepend(OfLostVote(member)) : OfLostReplicas(member);
 
     /// <param name="voter">The member that gives up its vote.</param>
-    /// <param name="with">The learner that gets it; <see cref="NodeId.None"/> for any.</param>
+    /// <param name="with">The learner that gets it; <see cref="NodeId.None"/> for any running learner that is eligible.</param>
     public IEnumerable<Effect> OfReplacement(NodeId voter, NodeId with)
     {
         if (!FirstVoters.Contains(voter))
@@ -78,8 +78,9 @@ internal sealed class QuorumEffects(ClusterSurvey survey)
     }
 
     /// <summary>
-    /// Excluded (revoked) voters still count towards the size of the quorum, but cannot vote, even on their own removal. Of the voters a, b
-    /// and c, let c be down: once b is excluded, a is alone, and nothing can be committed. If c is excluded instead, a and b continue.
+    /// Predicts the effects of excluding voters by a revocation. Excluded voters still count towards the size of the quorum, but cannot
+    /// vote, even on their own removal. Of the voters a, b and c, let c be down: once b is excluded, a is alone, and nothing can be
+    /// committed. If c is excluded instead, a and b continue.
     /// </summary>
     public IEnumerable<Effect> OfExclusion(Func<NodeId, bool> isExcluded, string remedy)
     {

@@ -30,7 +30,7 @@ internal sealed class Replicas(
 {
     /// <summary>
     /// The maximum number of replicas that are founded or deleted at the same time. Each occupies a thread for a few syncs. Others wait for
-    /// the next call.
+    /// a later call of <c>Follow</c>.
     /// </summary>
     private const int StoringMax = 16;
 
@@ -75,7 +75,7 @@ internal sealed class Replicas(
     /// of the Raft loop.
     /// </summary>
     /// <param name="place">
-    /// The entry, from a linearizable read of this process. A stale entry could found a group for the second time.
+    /// The entry, from a linearizable read that was made since this process started. A stale entry could found a group for the second time.
     /// </param>
     /// <param name="members">The members of the cluster.</param>
     /// <returns>Whether nothing remains to do. Otherwise, call it again soon.</returns>
@@ -101,8 +101,9 @@ internal sealed class Replicas(
 
         if (!place.IsAt(self))
         {
-            // The replica is deleted only after the move has ended. If it has committed entries beyond the end of that move, the group has
-            // come back to this node, and the directory entry is outdated.
+            // The group moves away from this node, and the replica is deleted only after the move has ended. If the replica has committed
+            // entries beyond the index at which the move ended (Settled), the group has come back to this node, and the directory entry is
+            // outdated.
             return core is null || place.IsMoving || core.HardState.Commit > place.Settled || Delete(place, core);
         }
 
@@ -177,7 +178,10 @@ internal sealed class Replicas(
         return founders;
     }
 
-    /// <summary>Founds the epoch of a recovered group, or deletes a replica from before it. Returns null if neither is needed.</summary>
+    /// <summary>
+    /// Founds the new epoch of a recovered group, or deletes a replica from an earlier epoch. Returns null if neither is needed, and
+    /// otherwise the result for <c>Follow</c>.
+    /// </summary>
     private bool? FollowEpoch(GroupPlace place, MemberDirectory members)
     {
         var isFounder = !place.IsFounded && place.IsAt(self);

@@ -8,11 +8,11 @@ namespace Wetware.Host.Control.Placement;
 
 /// <summary>
 /// Works out what the stop of one member means for the Raft groups, from one survey of their replicas. The first group is group 1, which
-/// every member replicates. It has no clock and does no I/O.
+/// every member replicates. This class has no clock and does no I/O.
 /// </summary>
 internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
 {
-    /// <summary>Whether most voters of the first group have answered.</summary>
+    /// <summary>Whether a majority of the voters of the first group have answered.</summary>
     public bool HasHeardMajority =>
         survey.LatestOf(GroupInfo.First) is { Voters: var voters } && voters.Count(survey.IsUp) > voters.Length / 2;
 
@@ -48,7 +48,7 @@ internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
     }
 
     /// <summary>One condition for each group that cannot continue without the member.</summary>
-    /// <param name="countsHandover">Whether a graceful stop is still to come.</param>
+    /// <param name="countsHandover">Whether to assume that the member still hands its votes over to other members before it stops.</param>
     public List<HealthCondition> FindRisks(bool countsHandover) =>
         [
             .. from id in Groups
@@ -127,7 +127,8 @@ internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
         survey.LatestOf(group)!.Voters is var voters && voters.Remove(member).Count(survey.CanStore) <= voters.Length / 2;
 
     /// <summary>
-    /// Whether a change of voters has not reached all running voters yet. One that has not applied it would still need the member's vote.
+    /// Whether a change of voters has not reached all running voters yet. A voter that has not applied the change would still need the
+    /// stopping member's vote.
     /// </summary>
     private bool IsChanging(GroupStatus latest) =>
         latest.IsJoint

@@ -6,7 +6,7 @@ internal enum StopStep
     /// <summary>The node keeps running, because one of its votes is moving to another member, or soon will.</summary>
     Wait,
 
-    /// <summary>It has no vote left, and asks for its removal.</summary>
+    /// <summary>The node leaves for good and has no vote left. It asks for its removal from the cluster, and waits for that.</summary>
     AwaitRemoval,
 
     /// <summary>The node stops now, because waiting would change nothing.</summary>

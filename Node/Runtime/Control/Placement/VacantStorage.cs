@@ -22,7 +22,7 @@ internal sealed class VacantStorage(GroupLog stored) : IRaftStorage
 
     private IRaftStorage Current => IsVacant(stored) ? _empty : stored;
 
-    /// <summary>Whether the node has no state of a group: it was deleted, or has not arrived.</summary>
+    /// <summary>Whether the node has no state of a group: the replica was deleted, or its first snapshot has not arrived.</summary>
     public static bool IsVacant(GroupLog stored) => stored.ConfState.Voters.IsEmpty;
 
     public LogRead Term(LogIndex index, out Term term) => Current.Term(index, out term);

@@ -7,23 +7,23 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Control.Readiness;
 
 /// <summary>
-/// Decides which errors keep this copy (one running instance of the application) from being ready. While the copy starts, all its own
-/// errors do. After it has been ready once, only two kinds do: the fault of a state machine that works on another copy, and the fault of a
-/// consumer or singleton that has never worked on this copy. A fault that all copies share must not count, because it would leave the load
-/// balancer without any copy. Safe for concurrent use.
+/// Decides which errors keep this copy (one running instance of the application) from being ready. While the copy starts, every error of
+/// its own counts. After it has been ready once, only two kinds count: the fault of a state machine that works on another copy, and the
+/// fault of a consumer or singleton that has never worked on this copy. A fault that all copies share must not count, because it would
+/// leave the load balancer without any copy. Safe for concurrent use.
 /// </summary>
 internal sealed class ReadinessGate(NodeId self)
 {
     /// <summary>
-    /// How many surveys in a row must find a working replica on another node. The command that stopped this node's replica may be
-    /// about to stop the other one too.
+    /// How many surveys (queries of the other nodes' status) in a row must find a working replica on another node before a machine's fault
+    /// counts as this copy's alone. The command that stopped this node's replica may be about to stop the other one too.
     /// </summary>
     public const int SurveysMin = 3;
 
     private volatile Dictionary<GroupId, Evidence> _evidence = [];
     private volatile bool _hasOpened;
 
-    /// <summary>Whether the copy has been ready.</summary>
+    /// <summary>Whether the copy has been ready at least once, not counting faults that only stop writes.</summary>
     public bool HasOpened => _hasOpened;
 
     public HealthReport Judge(IReadOnlyList<HealthCondition> conditions)
@@ -40,7 +40,10 @@ internal sealed class ReadinessGate(NodeId self)
     /// <summary>Whether a condition says that the replica of a machine on this copy is broken.</summary>
     public bool IsOwnMachineFault(HealthCondition condition) => IsOwn(condition) && IsMachineFault(condition);
 
-    /// <summary>Compares the faults of machines with a survey that has started after them. One call at a time.</summary>
+    /// <summary>
+    /// Compares this copy's state machine faults with the other nodes' replicas, to learn whether they share the faults. The survey must
+    /// have started after the faults were read. Not safe for concurrent use.
+    /// </summary>
     public void Compare(IEnumerable<HealthCondition> faults, IEnumerable<GroupStatus> survey)
     {
         var others = survey.Where(replica => replica.Node != self && !ClusterSurvey.OnlyStores(replica)).ToLookup(static one => one.Group);

@@ -30,7 +30,9 @@ internal sealed class DamageRepair : IAsyncDisposable
     /// <summary>The maximum number of damaged payloads that one call on the Raft loop lists, so that the call stays short.</summary>
     private const int PageCount = 256;
 
-    /// <summary>The most damaged payloads that one round logs, and that the health condition names.</summary>
+    /// <summary>
+    /// The maximum number of damaged payloads that one round logs. <c>NamedMax</c> limits those that the health condition names.
+    /// </summary>
     private const int LoggedMax = 20;
     private const int NamedMax = 3;
 
@@ -46,7 +48,10 @@ internal sealed class DamageRepair : IAsyncDisposable
     private readonly EntryFetcher _entries;
     private readonly BackgroundJob _job;
 
-    /// <summary>A scan over a lost segment repairs thousands of payloads, one at a time. The metric counts all of them.</summary>
+    /// <summary>
+    /// Limits the log lines about repairs, because a query that scans a lost segment repairs thousands of payloads, one at a time. The
+    /// metric still counts all of them.
+    /// </summary>
     private readonly LogThrottle _repairLines;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -105,7 +110,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     /// <summary>Fails with <see cref="RestartException"/> if a restart can rebuild the damaged data.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>Whether the next start must verify the snapshots, whatever is repaired here.</summary>
+    /// <summary>Whether the next start must verify all snapshots, even if this class repairs all the damage that it knows.</summary>
     public bool StaysSuspect { get; init; }
 
     /// <inheritdoc cref="StateRepair.HasRun"/>
@@ -230,8 +235,8 @@ internal sealed class DamageRepair : IAsyncDisposable
                 var result = await _fetcher.RepairAsync(replica, damaged, stop).ConfigureAwait(false);
                 (result == PayloadFetcher.Result.Repaired ? repaired : left).Add(damaged);
 
-                // A payload is marked as lost only if every member has answered that it has no copy. If node 2 has no copy and node 3 does
-                // not answer, node 3 may have one, and the next round asks again.
+                // A payload is marked as lost only if every member that was asked has answered that it has no copy. If node 2 has no copy
+                // and node 3 does not answer, node 3 may have one, and the next round asks again.
                 if (result == PayloadFetcher.Result.NoCopy && lastResort == LastResort.GiveUp)
                 {
                     hopeless.Add(damaged);
@@ -301,7 +306,7 @@ internal sealed class DamageRepair : IAsyncDisposable
             }
             catch (Exception failure) when (failure is WetwareException or IOException or LogException)
             {
-                // The status names the damage, and the next round tries again.
+                // The node's health condition reports the damage, and the next round tries again.
                 _outdated.AddOrUpdate(group, entry, (_, known) => known < entry ? entry : known);
             }
         }
@@ -309,8 +314,8 @@ internal sealed class DamageRepair : IAsyncDisposable
 
     private async Task RenewSnapshotAsync(ReplicaQueues replica, LogIndex damagedEntry, CancellationToken stop)
     {
-        // A snapshot is named by its index. If the damaged one is at 50 and the group is idle at 50, no new one would be written. So a
-        // command without effect first moves the group to 51.
+        // A snapshot is named by its index. If the damaged snapshot is at index 50 and the group is idle at 50, no new one would be
+        // written. So a command without effect first moves the group to 51.
         var id = replica.Group.Id;
         var tick = GroupCalls.Encode(QueueCommand.Tick);
         _ = GroupCalls.ReplyOf(id, await replica.Replica.ProposeAsync(tick, default, stop).ConfigureAwait(false));
@@ -337,7 +342,10 @@ internal sealed class DamageRepair : IAsyncDisposable
         }
     }
 
-    /// <summary>Updates the health condition, and declares the files sound if the round has left no damage in use.</summary>
+    /// <summary>
+    /// Updates the health condition, and, if nothing uses a damaged file any more, removes the mark that makes the next start verify all
+    /// snapshots.
+    /// </summary>
     private Round Conclude(IReadOnlyList<DamagedFile> before, List<DamagedPayload> left, bool isHeld)
     {
         var files = Parts.DamagedFiles;

@@ -14,8 +14,8 @@ namespace Wetware.Host.Control.Repair;
 
 /// <summary>
 /// Fetches copies of the log entries that were found damaged when the node started, and gives them to the group's
-/// <see cref="EntryRepair"/>. Normally, a leader sends them again. But a member with a damaged entry does not campaign, so the group may
-/// have no leader.
+/// <see cref="EntryRepair"/>. Normally, a leader sends them again. But a member with a damaged entry does not campaign, so the group might
+/// have no leader. This class acts only in that case.
 /// </summary>
 internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter router, ILogger logger)
 {
@@ -32,7 +32,7 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     public HealthCondition? Condition => _condition;
 
     /// <summary>Runs until no entry is damaged.</summary>
-    /// <param name="followsStateRepair">Whether this start has already tried to fetch states.</param>
+    /// <param name="followsStateRepair">Whether this start of the node has already tried to fetch snapshots from other members.</param>
     /// <param name="stop">Ends it.</param>
     /// <returns>
     /// Whether the node must restart to complete the repair: it then reads the restored entries, or fetches a snapshot that replaces them.
@@ -146,7 +146,8 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     {
         while (await OnLoopAsync(() => repair.Next).ConfigureAwait(false) is { } index)
         {
-            // The node's own copy is tried first. An intact entry also counts as lost if a lost write may have replaced it.
+            // The node's own copy is tried first, because it can be intact: an entry is also in doubt if a later write to the log was lost,
+            // and might have replaced it.
             if (
                 !await OnLoopAsync(() => group.ReadStored(index) is { } own && repair.TryRestore(own)).ConfigureAwait(false)
                 && !await FetchAsync(group.Id, repair, index, members, stop).ConfigureAwait(false)

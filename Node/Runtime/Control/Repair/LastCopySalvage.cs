@@ -16,7 +16,10 @@ namespace Wetware.Host.Control.Repair;
 /// </summary>
 internal static class LastCopySalvage
 {
-    /// <summary>Replaces the log by a snapshot. Returns false if more would be lost, which only an operator may decide.</summary>
+    /// <summary>
+    /// Replaces the log by a snapshot in which the damaged data is marked as lost. Returns false if that fails, or if more than the damaged
+    /// messages, values and URLs would be lost: only an operator is allowed to accept that.
+    /// </summary>
     public static bool TryRun(WriteAheadLog log, GroupLog stored, ILogger logger)
     {
         try

@@ -8,8 +8,8 @@ using Wetware.Queue;
 namespace Wetware.Host.Control.Repair;
 
 /// <summary>
-/// Replaces one damaged payload by the copy of any member. The replicated hash decides whether a copy is sound, so this needs no leader,
-/// and the member may have damage of its own. Safe for concurrent use.
+/// Replaces one damaged payload by the copy of any member. The payload's hash in the replicated state decides whether a copy is intact
+/// (sound). So this needs no leader, and it is safe to ask a member that has damage of its own. Safe for concurrent use.
 /// </summary>
 internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
 {
@@ -28,17 +28,17 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
     /// <summary>When a query last timed out waiting for a member. Queries within the backoff after that do not wait.</summary>
     private long _timedOutAt;
 
-    /// <summary>Raised when a query has had a payload replaced.</summary>
+    /// <summary>Raised when <c>RepairForQueryAsync</c> has replaced a payload.</summary>
     public event Action<ReplicaQueues, DamagedPayload>? RepairedForQuery;
 
     public enum Result
     {
         Repaired,
 
-        /// <summary>All members have answered, and none has a sound copy.</summary>
+        /// <summary>All members that were asked have answered, and none has a sound copy.</summary>
         NoCopy,
 
-        /// <summary>A member that did not answer may have a sound copy.</summary>
+        /// <summary>No sound copy was found, but a member that did not answer might have one.</summary>
         Unanswered,
     }
 

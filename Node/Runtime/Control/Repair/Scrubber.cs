@@ -15,13 +15,14 @@ namespace Wetware.Host.Control.Repair;
 
 /// <summary>
 /// Reads the data at rest, so that damage is found while other copies exist: payloads, files of the indexes, snapshots, the log, blobs
-/// and small files. The Raft loop only locates the data; other threads read it. Between passes, it holds one timer and no memory.
+/// and small files. The Raft loop only locates the data; other threads read it. Between its passes over the data, the scrubber holds one
+/// timer and no buffers.
 /// </summary>
 /// <param name="loop">The Raft loop, which owns the log and the replicated states.</param>
 /// <param name="log">The log.</param>
 /// <param name="router">Has the replicas of this node.</param>
-/// <param name="blobs">Returns the blocks of blobs; null if the node has none.</param>
-/// <param name="repair">Learns of damaged entries. Other files report their damage when they are read.</param>
+/// <param name="blobs">Returns the folder with the blocks of blobs; null if the node has none.</param>
+/// <param name="repair">Is told of damaged log entries. The readers of other files report damage themselves.</param>
 /// <param name="logger">Logs each pass.</param>
 internal sealed class Scrubber(
     RaftLoop loop,
@@ -51,7 +52,7 @@ internal sealed class Scrubber(
     /// <summary>The maximum read rate, in bytes per second.</summary>
     public required long BytesPerSecond { get; init; }
 
-    /// <summary>The path of the data folder.</summary>
+    /// <summary>The node's data folder.</summary>
     public required DataFolder Folder { get; init; }
 
     public required FolderLevel Level { get; init; }
@@ -66,7 +67,7 @@ internal sealed class Scrubber(
     /// <param name="stop">Ends them.</param>
     public async Task RunAsync(TimeSpan interval, CancellationToken stop)
     {
-        // A new log has no data at rest, and a pass would only read back what the node has just written.
+        // With a new log, the first pass waits a full interval: an early one would only read back what the node has just written.
         for (
             var wait = interval < s_firstAfter || log.Recovery.IsFresh ? interval : s_firstAfter;
             interval > TimeSpan.Zero;
@@ -223,7 +224,10 @@ internal sealed class Scrubber(
 
     private Task<T> OnLoopAsync<T>(Func<T> call) => loop.CallAsync(GroupInfo.First, call);
 
-    /// <summary>Runs a read within the rate. A disk that hangs does not keep the node from stopping.</summary>
+    /// <summary>
+    /// Runs a read on the thread pool, and then pauses to keep to <c>BytesPerSecond</c>. A disk that hangs does not keep the node from
+    /// stopping.
+    /// </summary>
     private async Task<T> ReadAsync<T>(long bytes, Func<T> read, CancellationToken stop)
     {
         var result = await Task.Run(read, stop).WaitAsync(stop).ConfigureAwait(false);

@@ -15,9 +15,9 @@ using Wetware.Rpc;
 namespace Wetware.Host.Control.Repair;
 
 /// <summary>
-/// Replaces a snapshot that is too damaged to load by that of another member, before Raft starts. The node keeps its log and its vote, so
-/// it breaks none of Raft's guarantees. Single damaged messages and values are left to <see cref="DamageRepair"/>, which works while the
-/// node runs.
+/// If a snapshot is too damaged to load, fetches another member's snapshot in its place, before Raft starts. The node keeps its log and its
+/// vote, so it breaks none of Raft's guarantees. Single damaged messages and values are left to <see cref="DamageRepair"/>, which works
+/// while the node runs.
 /// </summary>
 /// <param name="folder">The folder of the log.</param>
 /// <param name="peer">This node.</param>
@@ -46,7 +46,7 @@ internal sealed class StateRepair(
 
     /// <summary>
     /// How long the members are asked for a snapshot of a group other than group 1. This is shorter, because the node can run without that
-    /// group, and other nodes may be waiting for its sound groups.
+    /// group, and other nodes may be waiting for this node's undamaged groups.
     /// </summary>
     private static readonly TimeSpan s_placedPatience = TimeSpan.FromSeconds(8);
 
@@ -67,7 +67,7 @@ internal sealed class StateRepair(
     private volatile string _work = "";
     private volatile HealthCondition? _condition;
 
-    /// <summary>Called when a repair begins. It can take long.</summary>
+    /// <summary>Raised when a repair begins, because the repair can delay the start for a long time.</summary>
     public event Action? Begun;
 
     /// <summary>The steps of <see cref="StartAsync"/>, in their order.</summary>
@@ -96,8 +96,8 @@ internal sealed class StateRepair(
     public IReadOnlySet<GroupId> Unrepaired => _unrepaired;
 
     /// <summary>Starts Raft, after a repair if one is needed.</summary>
-    /// <param name="start">Starts it, and calls <see cref="Watch"/> before it loads the state.</param>
-    /// <param name="cancellationToken">Cancels the repair. The next repair resumes its snapshot transfer.</param>
+    /// <param name="start">Starts Raft, and calls <see cref="Watch"/> before it loads the state.</param>
+    /// <param name="cancellationToken">Cancels the repair. A later repair resumes an interrupted snapshot transfer.</param>
     public async Task<T> StartAsync<T>(Func<T> start, CancellationToken cancellationToken)
     {
         BeginFirstStart();
@@ -129,7 +129,8 @@ internal sealed class StateRepair(
     }
 
     /// <summary>
-    /// Subscribes to the damage that a log finds in its snapshots. Ends the first start if the log is already known to be damaged.
+    /// Subscribes to the damage that a log finds in its snapshots. Ends the first attempt to start Raft, by throwing, if the log is already
+    /// known to be damaged.
     /// </summary>
     /// <exception cref="StorageException">The snapshots must be verified first.</exception>
     public void Watch(WriteAheadLog log)

@@ -135,9 +135,9 @@ internal sealed class SuspectSnapshot(
         return [.. members.Except([self])];
     }
 
-    /// <summary>Fetches a member's snapshot that is at least as new, and puts it in use.</summary>
+    /// <summary>Fetches a member's snapshot that is at least as new as this node's, and installs it.</summary>
     /// <returns>Its index.</returns>
-    /// <exception cref="InvalidDataException">It cannot be used.</exception>
+    /// <exception cref="InvalidDataException">The fetched snapshot cannot be used.</exception>
     public async Task<LogIndex> ReplaceAsync(RemoteNode member, CancellationToken cancellationToken)
     {
         using var limit = cancellationToken.WithTimeout(s_patience, time);
@@ -247,7 +247,7 @@ internal sealed class SuspectSnapshot(
     /// <summary>Refuses a fetched snapshot that contradicts what this node has committed.</summary>
     /// <remarks>
     /// This node has committed entry 20 in term 3. The sender was elected with the help of an old copy of a data folder, and its snapshot
-    /// at 30 has term 4 at index 20. The sender may not know of that fork. Taking its snapshot would destroy an acknowledged write.
+    /// at 30 has term 4 at index 20. The sender might not know of that fork. Taking its snapshot would destroy an acknowledged write.
     /// </remarks>
     private void RequireSameHistory(LogIndex snapshot, TermHistory terms)
     {
@@ -296,8 +296,8 @@ internal sealed class SuspectSnapshot(
             group.Offer(fetched);
         }
 
-        // In the remaining case, the snapshot ends after a damaged entry. The next start finds its file, and drops the entries that it
-        // contains.
+        // In the remaining case, the snapshot ends after a damaged entry. The next start finds its file, and drops the log entries that the
+        // snapshot covers.
         log.Snapshots.Prune(group);
     }
 

@@ -20,7 +20,9 @@ namespace Wetware.Host.Control.State;
 /// <param name="payloads">Where the queues store the payloads of their messages.</param>
 /// <param name="memory">The memory budget that is charged for the state; null outside a node.</param>
 /// <param name="heap">Is notified when the state frees memory; null outside a node.</param>
-/// <param name="catalog">The machines of the application; null for a group that does not run.</param>
+/// <param name="catalog">
+/// The machines of the application; null if no machine is to run, as in group 1 or in a state that is loaded offline.
+/// </param>
 internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = null, Heap? heap = null, MachineCatalog? catalog = null)
     : IReplicatedState,
         IDisposable

@@ -30,8 +30,8 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
     private const int QuiesceTicks = 40;
 
     /// <summary>
-    /// After a recovery, the offsets of each outbox and the numbers of queues skip ahead by these amounts. They exceed what the surviving
-    /// replica can have missed, so no number is used twice.
+    /// After a recovery, the offsets of each outbox skip ahead by this amount, and the ids of new queues by <c>LostQueuesMax</c>. They
+    /// exceed what the surviving replica can have missed, so no number is used twice.
     /// </summary>
     private const ulong LostMessagesMax = 1 << 28;
     private const int LostQueuesMax = 1 << 20;
@@ -69,7 +69,7 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
     /// <summary>The machines of the application, which placement groups can have.</summary>
     public MachineCatalog? Catalog { get; init; }
 
-    /// <summary>The memory of the states of all groups.</summary>
+    /// <summary>Accounts for the memory that the states of all groups use.</summary>
     public StateMemory Memory { get; }
 
     /// <summary>The state of the first group.</summary>

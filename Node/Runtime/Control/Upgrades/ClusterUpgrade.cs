@@ -15,8 +15,8 @@ namespace Wetware.Host.Control.Upgrades;
 
 /// <summary>
 /// Reports and raises the cluster level: the version of the replicated behaviour and data format. Raising has two phases. First every
-/// member marks its data folder, so that no older release can start on it. Only then does the command enter the logs. So no older release
-/// ever applies it. Safe for concurrent use.
+/// member marks its data folder, so that no older release can start on it. Only then is the command that raises the level proposed to each
+/// Raft group. So no older release ever applies that command. Safe for concurrent use.
 /// </summary>
 /// <param name="first">The first group, which has all members.</param>
 /// <param name="folder">The level of this node's data folder.</param>
@@ -50,7 +50,10 @@ internal sealed class ClusterUpgrade(
         Release? ReleaseOf(NodeId member) => member == peers.Self ? Release : replicas.Find(one => one.Node == member)?.Release;
     }
 
-    /// <summary>Raises every group to the highest level that a member supports. If it is interrupted, it can be repeated.</summary>
+    /// <summary>
+    /// Raises every group to the highest level that any member supports. All members must support that level. If it is interrupted, it can
+    /// be repeated.
+    /// </summary>
     /// <exception cref="WetwareException">A member does not support that level or does not answer, or a group has no leader.</exception>
     public async Task<UpgradeStatus> FinalizeAsync(CancellationToken stop)
     {
@@ -79,7 +82,9 @@ internal sealed class ClusterUpgrade(
         return status with { Level = status.Target };
     }
 
-    /// <summary>Raises a group to a level that the cluster has already reached.</summary>
+    /// <summary>
+    /// Raises one group to a level. The caller must make sure that every member has marked its data folder with that level.
+    /// </summary>
     public async Task RaiseAsync(GroupId group, int level, CancellationToken stop)
     {
         var reply = await router.ExecuteAsync(QueueCommand.RaiseLevel(level).In(group), stop).ConfigureAwait(false);

@@ -7,8 +7,8 @@ namespace Wetware.Host.Control.Upgrades;
 
 /// <summary>
 /// Raises this node's data folder, and the Raft groups that it leads, to the highest cluster level (format version) among its replicas.
-/// They can be behind, because a new group starts at level 1, a new member learns the level from its first snapshot, and finalizing can be
-/// interrupted. Safe for concurrent use.
+/// The folder or a group can be behind, because a new group starts at level 1, a new member learns the level from its first snapshot, and
+/// finalizing can be interrupted. Safe for concurrent use.
 /// </summary>
 internal sealed class LevelSync : IAsyncDisposable
 {
@@ -38,7 +38,9 @@ internal sealed class LevelSync : IAsyncDisposable
         Wake();
     }
 
-    /// <summary>Brings groups to this node's level at once. A split needs that, because it copies state from one to the other.</summary>
+    /// <summary>
+    /// Brings groups to this node's level at once. A split needs that, because it copies state from one group to another.
+    /// </summary>
     public async Task AlignAsync(IEnumerable<GroupId> groups, CancellationToken stop)
     {
         var level = _groups.All[0].Status.Level;

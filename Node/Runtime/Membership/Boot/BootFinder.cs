@@ -11,7 +11,9 @@ namespace Wetware.Host.Membership.Boot;
 /// <summary>Discovers a node for a client. It sends discovery requests, and does not answer those of others.</summary>
 public static class BootFinder
 {
-    /// <summary>Searches in all the given ways until a node answers.</summary>
+    /// <summary>
+    /// Searches all targets until a node answers. If a target is a node's fixed address, returns the fixed addresses without a search.
+    /// </summary>
     /// <param name="targets">The places to search, in the syntax of <see cref="BootTarget"/>.</param>
     /// <param name="client">The identity of the client, its cluster, and the timeout of the search.</param>
     /// <param name="cancellationToken">Cancels the search.</param>

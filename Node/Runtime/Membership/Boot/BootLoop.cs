@@ -13,7 +13,8 @@ namespace Wetware.Host.Membership.Boot;
 
 /// <summary>
 /// Searches for peers in all configured ways until one is found, and again when all peers are lost. Answers the searches of other nodes.
-/// A question is a discovery request, and a pass asks every target once. Runs on an event loop of its own, the boot loop. Owns its sockets.
+/// A question is a discovery request, a target (or place) is where requests are sent, such as a multicast group or a network to scan, and a
+/// pass asks every target once. Runs on an event loop of its own, the boot loop. Owns its sockets.
 /// </summary>
 internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 {
@@ -23,7 +24,8 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     private const int DatagramsMax = 1_024;
 
     /// <summary>
-    /// The number of addresses that are remembered. When there are more, the oldest is removed. One live peer is enough to find all others.
+    /// The maximum number of found addresses that are remembered. When there are more, the oldest is removed. One live peer is enough to
+    /// find all others.
     /// </summary>
     private const int FoundMax = 64;
 
@@ -34,13 +36,15 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     private const ulong FoundingMs = 3_500;
 
     /// <summary>
-    /// The longest pause between passes, in milliseconds: <c>UrgentPauseMs</c> while the node waits for a result, and <c>PauseMs</c>
-    /// otherwise.
+    /// The longest pause between passes, in milliseconds: <c>UrgentPauseMs</c> during the first search, until the node starts to answer
+    /// questions, and <c>PauseMs</c> afterwards.
     /// </summary>
     private const ulong UrgentPauseMs = 1_000;
     private const ulong PauseMs = 15_000;
 
-    /// <summary>If no found peer has become a member after this time in milliseconds, the search starts again.</summary>
+    /// <summary>
+    /// Finding a peer stops the search. If the node still knows no other member this many milliseconds later, the search starts again.
+    /// </summary>
     private const ulong CompanyMs = 30_000;
 
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(50);
@@ -102,7 +106,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     public Func<PeerId, bool> IsMember { get; init; } = static _ => false;
 
     /// <summary>
-    /// Returns whether this node is the one that looks for other clusters with the name of its own. Called on the boot loop.
+    /// Returns whether it is this node's job to look for other clusters that have the same name as its own. Called on the boot loop.
     /// </summary>
     public Func<bool> Probes { get; init; } = static () => false;
 
@@ -216,7 +220,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         return loop;
     }
 
-    /// <summary>Passes on a boot datagram from another socket of the node.</summary>
+    /// <summary>Queues a discovery datagram for the boot loop. The node's gossip sockets call this too.</summary>
     public void Deliver(BootDatagram datagram) => EnsureStarted()?.Offer(new BootEvent { Datagram = datagram });
 
     /// <summary>Answers questions from now on, and searches less often.</summary>
@@ -231,7 +235,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     }
 
     /// <summary>Waits until it is clear whether there is a cluster to join.</summary>
-    /// <returns>Whether this node must found a cluster instead.</returns>
+    /// <returns>True if there is none, so that this node must found a cluster.</returns>
     public Task<bool> DecideFoundingAsync(CancellationToken cancellationToken) => _founds.Task.WaitAsync(cancellationToken);
 
     /// <summary>Waits until a peer is found.</summary>
@@ -413,7 +417,8 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
         _founding?.Hear(packet, now);
 
-        // Skip the loopback addresses of a node on another host, which would lead to this host, unless it has no others.
+        // Skip the loopback addresses of a node on another host, because they would lead to this host. Use them only if that node has no
+        // other addresses.
         var addresses = BootResponder.Addresses(packet, _ns).ToLookup(BootScope.IsLoopback);
         foreach (
             var address in IPAddress.IsLoopback(datagram.From.Address) || !addresses.Contains(false)

@@ -8,7 +8,7 @@ using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
 
-/// <summary>The networks on which a node searches: those from which it can be reached.</summary>
+/// <summary>The networks on which a node searches for peers: those from which the node can be reached.</summary>
 /// <param name="sockets">The node's sockets for datagrams. Borrowed.</param>
 /// <param name="isForwarded">Whether it advertises an address beyond loopback, such as that of a relay.</param>
 internal sealed class BootScope(IReadOnlyList<Socket> sockets, bool isForwarded)

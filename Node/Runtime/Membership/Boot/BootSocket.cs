@@ -27,7 +27,8 @@ internal sealed class BootSocket : IDisposable
     /// <summary>Opens the socket that a target needs.</summary>
     /// <param name="target">The place to search. It must not be the fixed address of a peer.</param>
     /// <param name="answers">
-    /// Whether other nodes must reach the socket: a scan of a network asks the target's port at every address.
+    /// Whether this node answers the requests of others. For a network scan, the socket then binds the target's port, because other nodes
+    /// send their requests to that port at every address.
     /// </param>
     /// <param name="network">The network.</param>
     /// <param name="time">The clock.</param>
@@ -65,7 +66,10 @@ internal sealed class BootSocket : IDisposable
         }
     }
 
-    /// <summary>Uses a socket that another component reads from, only to send answers. It is not disposed.</summary>
+    /// <summary>
+    /// Wraps a socket that another component reads from, only to send answers. That component owns the socket, so the result must not be
+    /// disposed.
+    /// </summary>
     public static BootSocket Of(Socket socket) => new(socket, group: null);
 
     /// <summary>Sends a datagram. A failure counts as a lost datagram.</summary>

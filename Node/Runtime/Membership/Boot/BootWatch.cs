@@ -20,8 +20,11 @@ public static class BootWatch
     /// <summary>
     /// Yields every discovery packet that is sent to a multicast group or to the port of a network scan, until it is cancelled.
     /// </summary>
-    /// <param name="target">Where, such as <see cref="BootTarget.Default"/>.</param>
-    /// <param name="asker">Asks once at the start, so that the running nodes of its cluster answer; null to send nothing.</param>
+    /// <param name="target">The multicast group or network scan to watch, such as <see cref="BootTarget.Default"/>.</param>
+    /// <param name="asker">
+    /// The client with whose key and namespace one discovery request is sent at the start, so that the running nodes of its cluster answer;
+    /// null to send nothing.
+    /// </param>
     /// <param name="cancellationToken">Ends the sequence.</param>
     /// <exception cref="WetwareOptionsException">The target has no packets to receive.</exception>
     /// <exception cref="WetwareException">The socket cannot be opened.</exception>

@@ -7,7 +7,9 @@ using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Membership.Boot;
 
-/// <summary>A socket's membership in a multicast group, on one network interface or on several. One thread at a time sends.</summary>
+/// <summary>
+/// A socket's membership in a multicast group, on one network interface or on several. Calls of <c>Send</c> must not overlap.
+/// </summary>
 internal sealed class MulticastGroup
 {
     /// <summary>
@@ -71,7 +73,8 @@ internal sealed class MulticastGroup
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, optionValue: true);
         if (OperatingSystem.IsLinux() && socket.AddressFamily == AddressFamily.InterNetwork)
         {
-            // With IP_MULTICAST_ALL, the socket would receive the groups that any socket of the host has joined, on any interface (ip(7)).
+            // Turn off IP_MULTICAST_ALL. With it, the socket would receive the groups that any socket of the host has joined, on any
+            // interface (ip(7)).
             const int MulticastAll = 49;
             try
             {
@@ -123,7 +126,8 @@ internal sealed class MulticastGroup
         SharePort(_socket);
         try
         {
-            // Bind to the group's address, so as not to take unicast datagrams from a node at the same port. Windows does not allow that.
+            // Bind to the group's address, so as not to take unicast datagrams from a node at the same port. Windows does not allow binding
+            // to a multicast address.
             _socket.Bind(OperatingSystem.IsWindows() ? new IPEndPoint(any, EndPoint.Port) : EndPoint);
             return true;
         }

@@ -7,7 +7,10 @@ using Wetware.Host.Services.Queues.Recurring;
 
 namespace Wetware.Host.Startup.Layers;
 
-/// <summary>The parts that assess and guard an operator's changes. They are created at the first call from an operator.</summary>
+/// <summary>
+/// The parts that predict the effects of an operator's changes, such as a member's removal, and refuse dangerous ones. They are created at
+/// the first call from an operator.
+/// </summary>
 internal sealed class ChangeLayer
 {
     /// <param name="node">The layers below.</param>

@@ -10,7 +10,8 @@ namespace Wetware.Host.Startup.Layers;
 
 /// <summary>
 /// Finds the cluster of a node with <see cref="RuntimeOptions.ExpectedNodes"/>, or founds (bootstraps) it after a
-/// <see cref="FounderElection"/>. It does both until the node is a member, because a founder can lose its disk before anybody has joined.
+/// <see cref="FounderElection"/>. It keeps searching and taking part in the election until the node is a member, because a founder can lose
+/// its disk before anybody has joined.
 /// </summary>
 internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, MembershipLayer membership, ConsensusLayer consensus)
 {
@@ -110,7 +111,7 @@ internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, 
 
     private void Publish(Progress progress)
     {
-        // Give gossip every address of a member: it resolves a DNS name to only one.
+        // Give gossip the resolved address of each member, because gossip itself resolves a DNS name to only one address.
         foreach (var address in progress.Members.Except(Members))
         {
             membership.Gossip.AddSeed(address);

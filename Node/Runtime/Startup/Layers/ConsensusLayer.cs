@@ -20,7 +20,7 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Startup.Layers;
 
-/// <summary>The node's Raft groups with their log, loop and state machines.</summary>
+/// <summary>The node's Raft groups with their log, their Raft loop and their replicated states.</summary>
 internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposable
 {
     private readonly NodeEnvironment _env;
@@ -125,7 +125,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
     public NodeHealth Health { get; }
 
-    /// <summary>The last entry in the folder when the node started.</summary>
+    /// <summary>The index of the last entry in group 1's stored log when the node started.</summary>
     public LogIndex LastAtStart { get; }
 
     public bool IsFresh { get; }

@@ -185,8 +185,8 @@ internal sealed class GroupLayer : IAsyncDisposable
     }
 
     /// <summary>
-    /// The groups other than the first that have a leader and can take new queues. A group with a state machine is left out: it gets only
-    /// the queues that ask for it.
+    /// The groups other than the first that have a leader and can take new queues. A group with a state machine is left out: it gets a
+    /// queue only if the queue's creator names that group.
     /// </summary>
     private async Task<List<GroupId>> FindLedAsync()
     {

@@ -65,7 +65,9 @@ internal sealed class MachineLayer : IAsyncDisposable
         _placing.Wake();
     }
 
-    /// <summary>For the group of each machine, the members that can have a replica. As current as this node's last read.</summary>
+    /// <summary>
+    /// For the group of each machine, the members that can have a replica. It reads this node's replica of group 1, which can be behind.
+    /// </summary>
     public Task<Dictionary<GroupId, IReadOnlySet<NodeId>>> FindEligibleAsync() => _local.FindEligibleAsync();
 
     public ValueTask DisposeAsync() => _placing.DisposeAsync();

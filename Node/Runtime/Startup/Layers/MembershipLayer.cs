@@ -18,12 +18,15 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Startup.Layers;
 
-/// <summary>How the node knows its peers: its listeners, the search for peers, the gossip and the remembered peers.</summary>
+/// <summary>
+/// How the node knows its peers: its listeners, the search for peers, the gossip, and the remembered peers: those that an earlier run saved
+/// in the data folder.
+/// </summary>
 internal sealed class MembershipLayer : IAsyncDisposable
 {
     private static readonly TimeSpan s_follow = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long remembered peers have time to answer a node without data.</summary>
+    /// <summary>How long a node without data waits for its remembered peers to answer, before it founds a cluster.</summary>
     private static readonly TimeSpan s_listeningMin = TimeSpan.FromSeconds(5);
 
     private readonly NodeEnvironment _env;
@@ -74,7 +77,9 @@ internal sealed class MembershipLayer : IAsyncDisposable
 
     public GossipLoop Gossip { get; }
 
-    /// <summary>The configured addresses of peers. They are known to exist.</summary>
+    /// <summary>
+    /// The addresses of peers that the options name directly, in <c>Join</c> or <c>Discover</c>. The node assumes that these peers exist.
+    /// </summary>
     public IEnumerable<Multiaddr> Told => _options.Join.Select(Endpoints.ParseDial).Concat(_boot.Told);
 
     /// <summary>
@@ -89,7 +94,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
 
     /// <summary>
     /// How long a node without data really waits before it founds a cluster. The wait is skipped if the node listens only on
-    /// loopback and no other node runs on this host, unless the options ask for more than the default.
+    /// loopback and no other node runs on this host, unless <c>FoundAfter</c> is longer than its default.
     /// </summary>
     public TimeSpan WaitBeforeFounding =>
         Listening > TimeSpan.Zero
@@ -201,7 +206,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
     public void Advertise() => _boot.Advertise(Addresses);
 
     /// <summary>
-    /// Returns whether a node that was never a member must found a cluster. It must not if peers are configured or found.
+    /// Returns whether a node that was never a member must found a cluster. False if peers are configured, or the search finds a cluster.
     /// </summary>
     public async Task<bool> FoundsAsync(CancellationToken cancellationToken)
     {
@@ -268,7 +273,7 @@ internal sealed class MembershipLayer : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The node is stopping. It saves once more after its membership has ended.
+            // The node is stopping. DisposeAsync saves the peers once more, after the gossip has ended.
         }
     }
 
@@ -286,8 +291,8 @@ internal sealed class MembershipLayer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Binds the gossip socket. If it is a wildcard address at the port of a multicast group, the port is shared, or no other
-    /// process on the host could use that group. The TCP listener still keeps a second node off the port.
+    /// Binds the gossip socket. If the endpoint is a wildcard address at the port of a discovery multicast group, the port is shared.
+    /// Otherwise no other process on the host could use that group. The TCP listener still keeps a second node off the port.
     /// </summary>
     private Socket BindDatagrams(IPEndPoint endPoint) =>
         !OperatingSystem.IsWindows()

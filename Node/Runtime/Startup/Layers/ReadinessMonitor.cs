@@ -12,9 +12,9 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Startup.Layers;
 
 /// <summary>
-/// Fetches in the background what readiness depends on, so that a probe never waits: the replicas that the placement directory plans for
-/// this node, and whether its failed state machines work on other nodes. On a ready node without machines, it runs only when the directory
-/// changes. Safe for concurrent use.
+/// Fetches in the background what readiness depends on, so that a readiness probe never waits: the replicas that the placement directory
+/// plans for this node, and whether its failed state machines work on other nodes. On a ready node without machines, it runs only when the
+/// directory changes. Safe for concurrent use.
 /// </summary>
 internal sealed class ReadinessMonitor : IAsyncDisposable
 {
@@ -78,7 +78,8 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
             );
         }
 
-        // Read the machines' conditions last: a machine that has arrived since the checks above is then reported as loading.
+        // Read the machines' conditions last: a machine whose replica has started on this node since the checks above is then reported as
+        // loading.
         var machines = _consensus.Loop.Groups.All.Length > 1 ? _groups.Machines.Replicas.ReadConditions() : [];
         return machines.Concat(found).DistinctBy(static one => (one?.Kind, one?.Subject, one?.Replica));
     }

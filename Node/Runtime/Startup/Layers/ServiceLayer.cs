@@ -24,8 +24,8 @@ namespace Wetware.Host.Startup.Layers;
 internal sealed class ServiceLayer : IConnectionServices, IAccounts
 {
     /// <summary>
-    /// The maximum number of routing queries that wait for slow clients. Each can keep a whole routing table in memory: 6 MB with 10,000
-    /// members.
+    /// The maximum number of routing table queries that wait for slow clients to read their results. Each can keep a whole routing table in
+    /// memory: 6 MB with 10,000 members.
     /// </summary>
     private const int SlowReadsMax = 32;
 
@@ -159,7 +159,10 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
 
     public bool IsMember(PeerId peer) => _node.Consensus.Group.Directory.Members.Any(member => member.Peer == peer);
 
-    /// <summary>Opens a session for an account that has proved its key outside a connection. The caller must dispose it.</summary>
+    /// <summary>
+    /// Opens a session for an account that has proved its key in another way than by a connection's login, such as by a token. The caller
+    /// must dispose it.
+    /// </summary>
     /// <exception cref="WetwareException">The account is not admitted, or has no rights.</exception>
     public async Task<(HeldSession Session, SessionRights Rights)> LogInAsync(
         PeerId account,
@@ -194,7 +197,9 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         return HeldSession.Make(session.Write);
     }
 
-    /// <summary>Returns the rights of an account whose identity is proved.</summary>
+    /// <summary>
+    /// Returns the rights of an account that has proved its identity. Throws if the account is not admitted, or has no rights.
+    /// </summary>
     public async Task<SessionRights> AdmitAsync(PeerId account, ReadOnlyMemory<byte> certificate)
     {
         var refusal = _admission.Refuse(account, certificate.Span, asNode: false);

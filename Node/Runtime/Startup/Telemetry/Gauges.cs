@@ -7,8 +7,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Host.Startup.Telemetry;
 
 /// <summary>
-/// The metrics that are read from the nodes of this process at each export. Between exports, they cost nothing. Each value contains its
-/// node, because a process can run several.
+/// The metrics that are read from the nodes of this process at each export. Between exports, they cost nothing. Each measurement is tagged
+/// with its node's name, because a process can run several nodes.
 /// </summary>
 internal static class Gauges
 {
@@ -103,8 +103,8 @@ internal static class Gauges
         );
 
     /// <summary>
-    /// Counts the conditions by kind and severity. A series that has appeared once is then reported as zero, because some exporters
-    /// repeat the last value of a series that vanishes.
+    /// Counts the conditions by kind and severity. A series that has appeared once is reported as zero after its conditions have ended,
+    /// because some exporters repeat the last value of a series that vanishes.
     /// </summary>
     private static IEnumerable<Measurement<long>> CountConditions(NodeReadings node)
     {

@@ -27,7 +27,10 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
 
     public DateTimeOffset Now => node.Env.Time.GetUtcNow();
 
-    /// <summary>The kinds of conditions that have been exported.</summary>
+    /// <summary>
+    /// The kinds and severities of the health conditions that have been exported. Their series are exported from then on, even with a count
+    /// of zero.
+    /// </summary>
     public ImmutableHashSet<(ConditionKind Kind, ConditionSeverity Severity)> ConditionSeries { get; set; } =
     [(ConditionKind.NoLeader, ConditionSeverity.Critical)];
 
@@ -53,7 +56,8 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
             yield return ("node", (long)(own.End - Now).TotalSeconds);
         }
 
-        // Keep the series after the last client is gone. Some exporters repeat the last value of a vanished series, so an alert would stay.
+        // Keep the series after the last client is gone. Some exporters repeat the last value of a vanished series, so an alert about an
+        // expiring certificate would never clear.
         var first = census.Clients.Min(static one => (DateTimeOffset?)one.End);
         _hasSeenClients |= first is not null;
         if (_hasSeenClients)

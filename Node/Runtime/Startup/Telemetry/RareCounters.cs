@@ -4,8 +4,8 @@ using Wetware.Host.Consensus.Membership;
 namespace Wetware.Host.Startup.Telemetry;
 
 /// <summary>
-/// The counters that can stay at zero for long. A counter is exported only after its first use. If it appears with the value 1, it shows
-/// no increase, and an alert misses the event.
+/// The counters that can stay at zero for long. A counter is exported only after its first use. If its series starts at 1 instead of 0,
+/// monitoring sees no increase, and an alert misses the event.
 /// </summary>
 internal static class RareCounters
 {
