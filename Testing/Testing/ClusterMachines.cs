@@ -13,7 +13,9 @@ internal static class ClusterMachines
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Waits until each machine has all its voters, and each of them has started it or failed to.</summary>
+    /// <summary>
+    /// Waits until the Raft group of each state machine has all its voters, and each voter has started the machine or failed to start it.
+    /// </summary>
     public static async Task WaitUntilPlacedAsync(IReadOnlyList<WetwareNode> nodes, TimeSpan timeout, CancellationToken stop)
     {
         var session = nodes[0].Session;
@@ -25,8 +27,8 @@ internal static class ClusterMachines
             await PollAsync($"{voters} replicas of machine '{hosts.Key}'", IsPlacedAsync, timeout, stop).ConfigureAwait(false);
             foreach (var node in nodes.Where(node => node.Groups.Any(group => group.Group == machine!.Group)))
             {
-                // Wait until each voter has applied the last change of members. Otherwise, it could not be elected if the group's first
-                // node fails.
+                // Wait until each voter has applied the last change of members. Otherwise, it might not know yet that it is a voter, and
+                // could not be elected if the node that founded the group fails.
                 await node.Consensus.Loop.ReadAsync(machine!.Group, timeout, null).ConfigureAwait(false);
             }
 
@@ -41,7 +43,9 @@ internal static class ClusterMachines
         }
     }
 
-    /// <summary>Waits until the replicas on a node have fired their timers up to a time.</summary>
+    /// <summary>
+    /// Waits until the state machines on a node have fired their timers up to a time, in Unix milliseconds on the replicated clock.
+    /// </summary>
     public static async Task FireTimersAsync(WetwareNode node, ulong time, TimeSpan timeout, CancellationToken stop)
     {
         if (node.Running?.Layers.Groups.Machines.Replicas is not { } replicas)

@@ -6,7 +6,7 @@ namespace Wetware.Testing;
 /// <param name="Seed">Its seed.</param>
 /// <param name="Schedule">A hash of which thread ran at which time. Equal runs have equal hashes.</param>
 /// <param name="Steps">How often the scheduler chose a thread.</param>
-/// <param name="Elapsed">Its virtual time.</param>
+/// <param name="Elapsed">How long the run took in virtual time.</param>
 public sealed record ClusterRun(ulong Seed, ulong Schedule, long Steps, TimeSpan Elapsed)
 {
     /// <summary>The generated faults that its hosts have received.</summary>

@@ -11,7 +11,7 @@ public sealed record ClusterSimulatorOptions
     /// <summary>The defaults.</summary>
     public static ClusterSimulatorOptions Default { get; } = new();
 
-    /// <summary>The number of seeds.</summary>
+    /// <summary>The number of runs. Each has its own seed.</summary>
     public int Runs { get; init; } = 20;
 
     /// <summary>
@@ -38,13 +38,15 @@ public sealed record ClusterSimulatorOptions
     /// <summary>The number of thread switches after which a run counts as hung, as in a livelock or a storm of retries.</summary>
     public long StepsMax { get; init; } = 2_000_000;
 
-    /// <summary>The real time that a thread can run or wait without returning to the scheduler.</summary>
+    /// <summary>
+    /// The real time for which a thread may run or wait without returning to the simulator's scheduler. After that, the run fails.
+    /// </summary>
     public TimeSpan Watchdog { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>The maximum number of runs that are spent on shrinking a failure.</summary>
     public int ShrinksMax { get; init; } = 100;
 
-    /// <summary>The lowest level of the messages in the merged log.</summary>
+    /// <summary>The lowest level of the messages in the merged log, which collects the log lines of all simulated hosts.</summary>
     public LogLevel LogLevel { get; init; } = LogLevel.Information;
 
     /// <summary>The folder for the log and the timeline of a failure; null for none.</summary>

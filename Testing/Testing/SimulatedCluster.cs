@@ -40,7 +40,9 @@ public sealed class SimulatedCluster
     /// <summary>The host of the scenario.</summary>
     public SimulatedHost Self => _hosts[0];
 
-    /// <summary>The hosts that run a node, or will again. Deployments change the list; this is a copy.</summary>
+    /// <summary>
+    /// The hosts of the cluster's nodes, including those that are down at the moment. Deployments change the list; this is a copy.
+    /// </summary>
     public IReadOnlyList<SimulatedHost> Nodes => [.. _deployment.Nodes];
 
     /// <summary>The addresses of the nodes, for clients.</summary>
@@ -66,7 +68,7 @@ public sealed class SimulatedCluster
     internal IEnumerable<SimulatedHost> HostsWithoutFault =>
         _hosts.Skip(1).Where(host => _nemesis.HasRun && !host.IsSpared && !_nemesis.Injected.Exists(fault => fault.Host == host.Name));
 
-    /// <summary>Adds a line to the merged log.</summary>
+    /// <summary>Adds a line to the merged log, which collects the log lines of all hosts.</summary>
     public void Log(string text) => _kernel.Write(OsProcess.Current.Computer.Name, text ?? "", isOfApplication: true);
 
     /// <summary>Generates calls or other inputs. While a failure shrinks, the list has fewer and simpler items, or none.</summary>
@@ -98,8 +100,8 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>
-    /// Runs the <c>Main</c> of an application on a new host, with its name, settings and content files. A web application without an address
-    /// of its own listens at <c>http://NAME/</c>.
+    /// Runs the <c>Main</c> of an application on a new host, with the application's own name, settings and content files. A web application
+    /// without an address of its own listens at <c>http://NAME/</c>, where NAME is the name of the host.
     /// </summary>
     /// <typeparam name="TProgram">Any type of the application, usually <c>Program</c>.</typeparam>
     /// <param name="name">The name of the host.</param>
@@ -125,7 +127,7 @@ public sealed class SimulatedCluster
 
     /// <summary>Starts a cluster of nodes, each on its own host, and waits until all are ready.</summary>
     /// <param name="count">The number of nodes.</param>
-    /// <param name="application">Runs beside each node, after each of its starts.</param>
+    /// <param name="application">Your code, which runs in the process of each node, each time that node has started.</param>
     /// <param name="configure">Changes the options, at each start.</param>
     public Task StartNodesAsync(
         int count,
@@ -164,7 +166,7 @@ public sealed class SimulatedCluster
     /// <summary>Waits until all nodes are ready. The run fails with the nodes' health conditions if that takes three minutes.</summary>
     public Task WhenReadyAsync() => _deployment.WhenReadyAsync();
 
-    /// <summary>Waits for a leader of group 1 that is not paused, and returns its host.</summary>
+    /// <summary>Waits until the cluster's first Raft group (group 1) has a leader that is not paused, and returns its host.</summary>
     public Task<SimulatedHost> GetLeaderAsync() => _deployment.GetLeaderAsync();
 
     /// <summary>Drops all packets in one direction until <see cref="Heal"/>.</summary>
@@ -176,7 +178,10 @@ public sealed class SimulatedCluster
         _kernel.Network.Cuts.Add((from.Computer, to.Computer));
     }
 
-    /// <summary>Separates these hosts from the other nodes until <see cref="Heal"/>. Other hosts still reach all.</summary>
+    /// <summary>
+    /// Separates these hosts from the other nodes until <see cref="Heal"/>. Hosts without a node, such as clients, still reach all hosts,
+    /// unless they are among the given ones.
+    /// </summary>
     public void Partition(params IReadOnlyCollection<SimulatedHost> apart)
     {
         foreach (var (one, other) in apart.SelectMany(_ => Nodes.Except(apart), ValueTuple.Create))
@@ -194,7 +199,10 @@ public sealed class SimulatedCluster
         _hosts.ForEach(static host => host.Resume());
     }
 
-    /// <summary>Adds a step of your own that <see cref="InjectFaultsAsync"/> can draw, such as a split or a new version. Steps run one at a time.</summary>
+    /// <summary>
+    /// Adds a step of your own that <see cref="InjectFaultsAsync"/> can draw, such as splitting a group or deploying a new version. Steps
+    /// run one at a time.
+    /// </summary>
     public void AddStep(string name, Func<Task> step)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -204,7 +212,7 @@ public sealed class SimulatedCluster
 
     /// <summary>
     /// Generates faults, about one every three seconds, and applies them to all hosts that are not <see cref="SimulatedHost.IsSpared"/>.
-    /// Returns when all have ended and the nodes are ready.
+    /// Returns when all faults have ended and the nodes are ready.
     /// </summary>
     /// <param name="duration">The time in which faults begin.</param>
     /// <param name="kinds">The kinds of faults to choose from.</param>
@@ -218,7 +226,9 @@ public sealed class SimulatedCluster
     /// <summary>Replaces the nodes in turn. For a new version, first change a variable that your application reads at its start.</summary>
     public Task DeployAsync(Rollout rollout = Rollout.Restart) => _deployment.DeployAsync(rollout);
 
-    /// <summary>Starts new nodes, or removes and stops the oldest, one at a time.</summary>
+    /// <summary>
+    /// Changes the number of nodes to the given count. It starts new nodes, or removes and stops the oldest, one at a time.
+    /// </summary>
     public Task ScaleAsync(int count) => _deployment.ScaleAsync(count);
 
     /// <summary>Takes a backup through a client.</summary>

@@ -16,28 +16,28 @@ public enum SimulatedFaults
     /// <summary>A host freezes.</summary>
     Pause = 1 << 2,
 
-    /// <summary>A host cannot reach the other nodes, or one other host.</summary>
+    /// <summary>A host is cut off in both directions: either from all nodes on other hosts, or from just one other host.</summary>
     Partition = 1 << 3,
 
-    /// <summary>A host can only send, or only receive.</summary>
+    /// <summary>A host can send to the nodes on other hosts but not receive from them, or the reverse.</summary>
     OneWayPartition = 1 << 4,
 
     /// <summary>The connections of a host are reset.</summary>
     ConnectionReset = 1 << 5,
 
-    /// <summary>Packets take up to 100 ms.</summary>
+    /// <summary>Packets between all hosts are slow: they take up to 100 ms, and rarely longer.</summary>
     Delay = 1 << 6,
 
-    /// <summary>The date of a host is wrong by up to an hour.</summary>
+    /// <summary>The wall clock of a host is wrong by up to an hour.</summary>
     ClockStep = 1 << 7,
 
     /// <summary>A disk is full.</summary>
     FullDisk = 1 << 8,
 
-    /// <summary>Writes and syncs of a disk fail.</summary>
+    /// <summary>Writes and syncs of a disk fail at random, each with a probability of up to 25 %.</summary>
     FailingDisk = 1 << 9,
 
-    /// <summary>Syncs of a disk take up to 300 ms.</summary>
+    /// <summary>Syncs of a disk take up to 300 ms, and rarely longer.</summary>
     SlowDisk = 1 << 10,
 
     /// <summary>All of the above. They can overlap.</summary>

@@ -9,7 +9,7 @@ namespace Wetware.Testing;
 
 /// <summary>
 /// A host of a <see cref="SimulatedCluster"/>, with an address, a clock, a disk and one program. Relative paths and the temporary folder
-/// are on its disk. Code belongs to the host that started it, and pauses and dies with it.
+/// are on its disk. Threads and async code belong to the host on which they were started, and pause and die with that host's program.
 /// </summary>
 public sealed class SimulatedHost
 {
@@ -40,7 +40,7 @@ public sealed class SimulatedHost
     /// <summary>Its IPv4 address.</summary>
     public IPAddress Address => new Endpoint(Computer.Address, 0).Ip;
 
-    /// <summary>Writes to the merged log, as the console does.</summary>
+    /// <summary>Provides loggers that write to the run's merged log of all hosts, which also receives the console output.</summary>
     public ILoggerProvider Logs { get; }
 
     /// <summary>Whether its program has started and not ended. It may be paused.</summary>
@@ -151,7 +151,7 @@ public sealed class SimulatedHost
         }
     }
 
-    /// <summary>Moves its date forward or back. Its timers and stopwatches do not notice.</summary>
+    /// <summary>Moves its wall clock forward or back. Its timers and stopwatches do not notice.</summary>
     public void StepClock(TimeSpan step)
     {
         Note($"steps its clock by {step}");
@@ -159,7 +159,7 @@ public sealed class SimulatedHost
     }
 
     /// <summary>Gives it an empty disk.</summary>
-    /// <exception cref="InvalidOperationException">Its program runs.</exception>
+    /// <exception cref="InvalidOperationException">The host's program is still running.</exception>
     public void Wipe()
     {
         if (IsRunning)

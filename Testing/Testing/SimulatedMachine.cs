@@ -12,13 +12,19 @@ public sealed record SimulatedMachine<TInput, TOutput>(
     Func<TInput, byte[], TOutput> Decode
 )
 {
-    /// <summary>The output of a call that the machine rejects, from the reason. By default, such a call must have no effect.</summary>
+    /// <summary>
+    /// Turns a call that the machine has rejected, and the reason for the rejection, into an output for the model. If this is null, a
+    /// rejected call has no output, and must have no effect.
+    /// </summary>
     public Func<TInput, string, TOutput>? Rejected { get; init; }
 
     /// <summary>Checks the machine after each log entry, and throws if its state is wrong.</summary>
     public Action<IReplicatedMachine>? Invariant { get; init; }
 
-    /// <summary>The version at which the group starts. It then switches to the later ones in turn. By default, the latest.</summary>
+    /// <summary>
+    /// The version of the state machine at which each scenario starts. The scenario may then switch to the later versions in turn. By
+    /// default, the version of the registration.
+    /// </summary>
     public int? FirstVersion { get; init; }
 
     /// <summary>

@@ -21,13 +21,13 @@ public sealed record SimulationSummary(ulong Seed)
     /// <summary>Elections that somebody won.</summary>
     public long Elections { get; init; }
 
-    /// <summary>Nodes that crashed.</summary>
+    /// <summary>The number of times that a node crashed.</summary>
     public long Crashes { get; init; }
 
     /// <summary>The number of snapshots that replicas loaded, counting only those that include commands.</summary>
     public long SnapshotsLoaded { get; init; }
 
-    /// <summary>Entries that changed the members.</summary>
+    /// <summary>The number of times that the members of the Raft group changed.</summary>
     public long MemberChanges { get; init; }
 
     /// <summary>Switches to a later version of the machine.</summary>

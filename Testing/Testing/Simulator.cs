@@ -13,7 +13,7 @@ namespace Wetware.Testing;
 public static class Simulator
 {
     /// <summary>Generates scenarios of calls and faults, runs them, and checks the machine. A failure is shrunk and thrown.</summary>
-    /// <param name="model">What the machine does, as its clients see it.</param>
+    /// <param name="model">A sequential model of what the machine should do, as its clients see it.</param>
     /// <param name="calls">Generates and shrinks the calls.</param>
     /// <param name="machine">The machine, and the encoding of its calls.</param>
     /// <param name="options">The number and the size of the scenarios.</param>

@@ -16,7 +16,7 @@ namespace Wetware.Testing;
 /// </summary>
 public sealed class TestCluster : IAsyncDisposable
 {
-    /// <summary>The most voters that a cluster has.</summary>
+    /// <summary>The most nodes of a test cluster. It equals the most voters that a Wetware cluster has.</summary>
     private const int NodesMax = 7;
 
     /// <summary>The longest wait for the cluster. It is generous, because hosts that run tests are often overloaded.</summary>
@@ -35,8 +35,8 @@ public sealed class TestCluster : IAsyncDisposable
     private WetwareClient? _client;
 
     /// <summary>
-    /// Creates a cluster without nodes, for a test that starts each node itself. Those nodes use the production dialer, so such a cluster
-    /// has no kills, pauses or partitions. It has no <see cref="Session"/> either.
+    /// Creates a cluster without nodes, for a test that starts each node itself. Those nodes connect to each other directly, and not
+    /// through the test network, so such a cluster has no kills, pauses or partitions. It has no <see cref="Session"/> either.
     /// </summary>
     internal TestCluster(WetwareOptions? common = null, ILoggerFactory? logs = null)
     {
@@ -62,7 +62,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     internal string Folder => _folder.FullName;
 
-    /// <summary>The node that has started last under a number. The cluster stops it when it is disposed.</summary>
+    /// <summary>The node with the given number; after a restart, its latest instance. Disposing the cluster stops that node.</summary>
     internal WetwareNode this[int node]
     {
         get
@@ -115,7 +115,9 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for a leader that is not paused and can reach a majority, and returns it.</summary>
+    /// <summary>
+    /// Waits until the cluster's first Raft group has a leader that is not paused and can reach a majority, and returns it.
+    /// </summary>
     /// <exception cref="WetwareException">There was no such leader within a minute.</exception>
     public async Task<WetwareNode> GetLeaderAsync(CancellationToken cancellationToken = default)
     {
@@ -202,7 +204,7 @@ public sealed class TestCluster : IAsyncDisposable
         var leader = await GetLeaderAsync(cancellationToken).ConfigureAwait(false);
         var clocks = await Task.WhenAll(Running.Select(static node => RaiseClockAsync(node, 0))).ConfigureAwait(false);
         var later = clocks.Max() + (ulong)Math.Ceiling(time.TotalMilliseconds);
-        // Raise the clock on all nodes, because another one may be the leader when the command replicates the clock.
+        // The tick command below replicates the leader's clock. Raise the clock on all nodes, because the leader may change before then.
         await Task.WhenAll(Running.Select(node => RaiseClockAsync(node, later))).ConfigureAwait(false);
         foreach (var group in Running.SelectMany(static node => node.Groups).Select(static group => group.Group).ToHashSet())
         {
@@ -271,7 +273,10 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds a running node under the next number. Nodes that were added otherwise must have no gaps in their numbers.</summary>
+    /// <summary>
+    /// Adds a running node under the next number. That number is the count of nodes, so the existing nodes must be numbered from 0 without
+    /// gaps.
+    /// </summary>
     internal void Add(WetwareNode node)
     {
         lock (_lock)

@@ -16,7 +16,10 @@ internal sealed record DiskFaults
     /// <summary>The only file in which a crash leaves random bytes; null for all.</summary>
     public string? GarbageFile { get; init; }
 
-    /// <summary>For each sync: the probability that it fails. Its writes are dropped, but can still be read until the next crash.</summary>
+    /// <summary>
+    /// For each sync: the probability that it fails. A random part of its writes then never reaches the disk, but can still be read until
+    /// the next crash.
+    /// </summary>
     public double SyncFailChance { get; init; }
 
     /// <summary>For each write: the probability that it is written to another position of the same file, without an error.</summary>

@@ -27,10 +27,13 @@ internal sealed class SimulatedDisk : IFileSystem
 
     public DiskFaults Faults { get; set; } = DiskFaults.None;
 
-    /// <summary>The number of writes, syncs and changes of names.</summary>
+    /// <summary>The number of steps so far. A step is a write, a sync or a change of a name.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>The step at which the host crashes, before the effects of the step are certain; negative for never.</summary>
+    /// <summary>
+    /// The value of <c>Steps</c> at which the host loses power; negative for never. That step is interrupted: a write may survive in part,
+    /// and a sync or a change of a name does not happen.
+    /// </summary>
     public long CrashAtStep { get; set; } = -1;
 
     /// <summary>The maximum number of bytes in all files together.</summary>
@@ -42,7 +45,7 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>Whether background work always runs at once.</summary>
     public bool IsPrompt { get; init; }
 
-    /// <summary>The simulated time of all syncs.</summary>
+    /// <summary>The total simulated time of all syncs of files, in ticks. A sync takes one tick, unless it stalls.</summary>
     public long Ticks { get; private set; }
 
     /// <summary>Syncs of files so far.</summary>
@@ -181,7 +184,7 @@ internal sealed class SimulatedDisk : IFileSystem
         return count;
     }
 
-    /// <summary>Damages a random part of the sector with the given offset.</summary>
+    /// <summary>Damages the sector that contains the given byte offset: one random bit, or the whole sector.</summary>
     public void CorruptSector(string name, long offset) => _names[name].Corrupt((int)(offset / _sectorBytes), ref _prng);
 
     /// <summary>Flips a bit of the byte at an offset.</summary>
@@ -205,7 +208,7 @@ internal sealed class SimulatedDisk : IFileSystem
         _durableNames[name] = inode;
     }
 
-    /// <summary>Replaces all files by a copy, durably. No program may use the folder meanwhile.</summary>
+    /// <summary>Replaces the content of the folder by the given files, durably. No program may use the folder meanwhile.</summary>
     public void Restore(IReadOnlyDictionary<string, byte[]> files)
     {
         _names.Clear();

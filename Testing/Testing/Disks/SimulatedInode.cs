@@ -70,7 +70,7 @@ internal sealed class SimulatedInode(int sectorBytes)
         Length = length;
     }
 
-    /// <summary>Whether the last nonempty sync wrote the sector.</summary>
+    /// <summary>Whether the sector lies in the range from the first to the last sector that the latest nonempty sync wrote.</summary>
     public bool IsOfLastSync(int sector) => sector >= _lastSync.First && sector <= _lastSync.Last;
 
     public void Sync()
@@ -121,7 +121,7 @@ internal sealed class SimulatedInode(int sectorBytes)
         _visible = _durable.Copy();
     }
 
-    /// <summary>Damages a sector: some bits, or all of it.</summary>
+    /// <summary>Damages a sector: flips one bit, or fills the whole sector with random bytes.</summary>
     public void Corrupt(int sector, ref Prng prng)
     {
         var bytes = _visible.At(sector * sectorBytes, (int)Math.Min(sectorBytes, Length - (sector * (long)sectorBytes)));
@@ -137,7 +137,7 @@ internal sealed class SimulatedInode(int sectorBytes)
         _durable.Write(bytes, sector * sectorBytes);
     }
 
-    /// <summary>Flips a bit at rest.</summary>
+    /// <summary>Flips the lowest bit of a byte, both on the disk and as programs see it.</summary>
     public void Flip(long offset)
     {
         _visible.At(offset, 1)[0] ^= 1;

@@ -8,7 +8,7 @@ namespace Wetware.Testing.Disks;
 /// </summary>
 internal sealed class SimulatedWork : IBackgroundWork
 {
-    /// <summary>How many checks find delayed work incomplete, before it completes.</summary>
+    /// <summary>The number of reads of <c>IsDone</c> after which delayed work is done. The last of them runs the work.</summary>
     private const int LooksMax = 3;
 
     private readonly Action _work;

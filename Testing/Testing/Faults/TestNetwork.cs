@@ -6,8 +6,8 @@ using Wetware.Client.Net;
 namespace Wetware.Testing.Faults;
 
 /// <summary>
-/// The links between the nodes of a test cluster, and from its clients to them. Nodes are known by their ports. Like a real one, a cut link
-/// drops datagrams and stalls connections, without an error. Safe for concurrent use.
+/// The links between the nodes of a test cluster, and from its clients to them. Nodes are known by their ports. As in a real network, a cut
+/// link drops datagrams and stalls connections, without an error. Safe for concurrent use.
 /// </summary>
 internal sealed class TestNetwork
 {

@@ -2,7 +2,10 @@ using Wetware.Linearizability;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>Checks a state machine against an ordinary model: the history that its clients have seen must be linearizable.</summary>
+/// <summary>
+/// Checks a state machine against a sequential model that sees only calls and outputs: the history that its clients have seen must be
+/// linearizable.
+/// </summary>
 internal sealed class HistorySpecification<TState, TInput, TOutput>(
     Model<TState, TInput, TOutput> model,
     CheckOptions budgets,

@@ -1,6 +1,6 @@
 namespace Wetware.Testing.Machines;
 
-/// <summary>Names the entries, queries and replies of a log in reports.</summary>
+/// <summary>Describes log entries, queries and their replies as text, for failure reports.</summary>
 internal interface INarrator
 {
     string Describe(LogEntry entry);

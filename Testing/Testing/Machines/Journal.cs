@@ -34,7 +34,7 @@ internal sealed class Journal(MachineRegistration registration, byte[][] queries
     /// <summary>The entry at which the instance or its invariant threw, and the exception.</summary>
     public (LogEntry Entry, Exception Exception)? Failure { get; private set; }
 
-    /// <summary>Whether a model with timers has followed the whole log, and has no timer left.</summary>
+    /// <summary>Whether the user's model of the machine handles timers, has followed the whole log, and has no timer left.</summary>
     public bool HasModelEnded { get; set; }
 
     public long SnapshotsLoaded { get; set; }
@@ -77,8 +77,8 @@ internal sealed class Journal(MachineRegistration registration, byte[][] queries
     }
 
     /// <summary>
-    /// Records an entry that a replica is about to apply, and applies it to the reference instance. Does nothing if another replica has
-    /// reached it first.
+    /// Records an entry that a replica is about to apply, and applies it to the reference instance. Does nothing if the entry is already
+    /// recorded, because another replica has applied it earlier.
     /// </summary>
     public void Add(LogEntry entry)
     {

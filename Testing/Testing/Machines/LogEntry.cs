@@ -15,8 +15,8 @@ internal sealed record LogEntry(LogIndex Index, ulong Time, byte[] Request)
         new(new(core.Applied.Value + 1), core.Clock, new MachineRequest(MachineRequestKind.Tick, Number: time).Encode());
 
     /// <summary>
-    /// Applies the entry and returns the reply. A tick carries a time to which the clock jumps, so that a run need not last until a
-    /// distant timer.
+    /// Applies the entry and returns the reply. A tick carries a time to which the machine's clock jumps, so that a distant timer fires
+    /// without the run having to last that long.
     /// </summary>
     public ReadOnlySpan<byte> ApplyTo(MachineCore core) =>
         core.Apply(

@@ -6,8 +6,8 @@ using Wetware.Queue.Applications;
 namespace Wetware.Testing.Machines;
 
 /// <summary>
-/// A snapshot of a user's state machine. If the machine hands out a copy of its state, that copy is serialized as late as possible.
-/// Otherwise, the state is serialized at once.
+/// A snapshot of a user's state machine. If the machine hands out a copy of its state, that copy is serialized as late as possible, which
+/// exposes a copy that later commands change. Otherwise, the state is serialized at once.
 /// </summary>
 internal sealed class MachineCapture : IStateCapture
 {
@@ -42,7 +42,9 @@ internal sealed class MachineCapture : IStateCapture
         return snapshot.Length == 0 ? new(registration) : MachineCore.Load(registration, input);
     }
 
-    /// <summary>The part of a snapshot that the user's state machine writes, without the replica's own data.</summary>
+    /// <summary>
+    /// The part of a snapshot that the user's state machine writes, without the data that Wetware adds, such as timers and sessions.
+    /// </summary>
     public static byte[] StateOf(MachineCore core) =>
         Guard(() =>
         {

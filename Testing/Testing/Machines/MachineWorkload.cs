@@ -13,8 +13,8 @@ namespace Wetware.Testing.Machines;
 
 /// <summary>
 /// The clients of a scenario. Each opens a command session, by which retries are deduplicated, and repeats a command until it has a reply,
-/// like a real client. The last client starts the state machine, and proposes the maintenance: timer ticks, relays of messages and switches
-/// of the version.
+/// like a real client. One extra client makes no calls: it starts the state machine, and proposes the maintenance: timer ticks, relays of
+/// messages and switches of the version.
 /// </summary>
 internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 {
@@ -115,7 +115,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
     /// <summary>Checks nothing: the caller checks the history, after it has checked the machine itself.</summary>
     public string? Check() => null;
 
-    /// <summary>An entry for a report.</summary>
+    /// <summary>Describes a log entry for a failure report.</summary>
     public string Describe(LogEntry entry) =>
         RequestOf(entry) is { Call: not null } request ? $"'{ValueText.Of(request.Input)}'"
         : MachineRequest.Read(entry.Request) is { Kind: MachineRequestKind.Switch } start ? $"the switch to version {start.Number}"
@@ -135,7 +135,10 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 
     public TInput? InputOf(LogEntry entry) => RequestOf(entry) is { } request ? request.Input : default;
 
-    /// <summary>Returns false if the reply has no output.</summary>
+    /// <summary>
+    /// Decodes the reply to a call. Returns false if the reply has no output: it is an error, or a rejection for which the test defines no
+    /// output.
+    /// </summary>
     public bool TryDecode(TInput input, byte[] reply, out TOutput output)
     {
         var status = Replies.StatusOf(reply, _isQuery(input), out var body);

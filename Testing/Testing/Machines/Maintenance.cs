@@ -11,6 +11,6 @@ internal enum Maintenance
     /// <summary>The published messages have reached their queues.</summary>
     RelayMessages,
 
-    /// <summary>The group switches to the next version.</summary>
+    /// <summary>The machine's Raft group switches to the next version of the state machine.</summary>
     SwitchVersion,
 }

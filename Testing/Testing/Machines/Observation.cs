@@ -5,11 +5,13 @@ namespace Wetware.Testing.Machines;
 /// <summary>
 /// Everything that can be observed of a replica after it has applied an entry. Do not rename the members: recordings store them by name.
 /// </summary>
-/// <param name="Reply">The reply to the entry; empty after a snapshot was loaded.</param>
-/// <param name="Answers">The answers to all queries of the scenario; none if it was not asked.</param>
+/// <param name="Reply">
+/// The reply to the entry. A replica that has just loaded a snapshot gave no reply, so the expected one is filled in.
+/// </param>
+/// <param name="Answers">The answers to all queries of the scenario; empty if the replica was not queried after this entry.</param>
 /// <param name="Messages">The messages that the state machine has published, and that have not reached their queues yet.</param>
-/// <param name="NextDue">The time of the next timer.</param>
-/// <param name="Digest">The machine's digest.</param>
+/// <param name="NextDue">When the next timer is due, in Unix milliseconds; 0 if there is none.</param>
+/// <param name="Digest">The hash that the machine computes of its own state; null if it computes none.</param>
 internal sealed record Observation(byte[] Reply, byte[][] Answers, PublishedMessage[] Messages, ulong NextDue, ulong? Digest)
 {
     public static Observation Of(MachineCore core, ReadOnlySpan<byte> reply, byte[][] queries) =>

@@ -21,7 +21,8 @@ internal sealed class OtherProcess(MachineRegistration registration, int hashSee
         VirtualHost.Current = new(now, seed: 0, hashSeed);
         try
         {
-            // Share Wetware's assemblies with the sandbox. Machine instances leave it uncopied, so their interfaces must be the same types.
+            // Share Wetware's assemblies with the sandbox. Code outside the sandbox calls the machine's instances directly, so both sides
+            // must see the same interface types.
             var ours = typeof(OtherProcess).Assembly;
             _sandbox ??= new(
                 registration.Create.Method.Module.Assembly,

@@ -9,8 +9,8 @@ namespace Wetware.Testing.Machines;
 /// shrinking removes calls.
 /// </summary>
 /// <param name="AfterCalls">The number of calls that have begun before it.</param>
-/// <param name="Node">The node, modulo their number.</param>
-/// <param name="Name">What it does, for reports. A hash sign stands for the node.</param>
+/// <param name="Node">The index of the affected node, modulo the number of nodes.</param>
+/// <param name="Name">What it does, for reports. The character # in it is replaced by the node's number.</param>
 /// <param name="Kind">The fault, if it is one.</param>
 /// <param name="Maintenance">The action, if it is one.</param>
 internal sealed record PlannedFault(int AfterCalls, int Node, string Name, FaultKind? Kind, Maintenance Maintenance)

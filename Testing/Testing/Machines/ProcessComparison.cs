@@ -6,7 +6,7 @@ namespace Wetware.Testing.Machines;
 /// <summary>
 /// Finds a state machine's dependence on things that are equal within one process, but differ between real replicas: the wall clock and the
 /// hashes of strings. It compares rewritten copies of the machine that differ in only one of the two. No copy uses the clock or the hashes
-/// of this process, so a seed replays a finding.
+/// of this process, so the same seed reproduces a finding.
 /// </summary>
 internal sealed class ProcessComparison(MachineRegistration registration) : IDisposable
 {
@@ -31,8 +31,8 @@ internal sealed class ProcessComparison(MachineRegistration registration) : IDis
     private static readonly int[] s_hashSeeds = [0, -1, 1];
 
     /// <summary>
-    /// The sets of base libraries to rewrite, tried in order. A rewritten type cannot be passed to code that is not rewritten, so for a
-    /// state machine that does that, a smaller set is used.
+    /// The sets of base libraries to rewrite, tried in order. A rewritten type cannot be passed to code that is not rewritten, so if the
+    /// state machine fails with the first set, the smaller one is used.
     /// </summary>
     private readonly Queue<string[]> _libraries = new([
         [Concurrent, "System.Collections.Immutable"],

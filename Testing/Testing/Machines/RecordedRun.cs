@@ -26,7 +26,9 @@ internal sealed record RecordedRun(RecordedRun.Query[] Queries, RecordedRun.Step
         return new([.. journal.Queries.Select((query, at) => new Query(narrator.DescribeQuery(at), query))], [.. steps]);
     }
 
-    /// <summary>The first thing that this build does differently; null for none.</summary>
+    /// <summary>
+    /// Replays the recorded log on the given build. Describes its first difference from the recording; null if there is none.
+    /// </summary>
     public string? Compare(MachineRegistration build, bool comparesBytes)
     {
         var steps = Steps.Select(static step => (Entry: new LogEntry(new(step.Index), step.Time, step.Request), step.Seen)).ToList();
@@ -90,6 +92,6 @@ internal sealed record RecordedRun(RecordedRun.Query[] Queries, RecordedRun.Step
     public sealed record Step(string Name, ulong Index, ulong Time, byte[] Request, Observation Seen, Snapshot? Snapshot);
 
     /// <param name="Whole">The snapshot of the replica.</param>
-    /// <param name="State">The part that the machine has written.</param>
+    /// <param name="State">The part of the snapshot that the user's state machine has written.</param>
     public sealed record Snapshot(byte[] Whole, byte[] State);
 }

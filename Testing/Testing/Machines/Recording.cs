@@ -49,7 +49,9 @@ internal sealed record Recording(int Format, bool HasStableSnapshots, List<Recor
         File.Move(partial, path, overwrite: false);
     }
 
-    /// <summary>What this build does differently in the shortest run that shows it; null for nothing.</summary>
+    /// <summary>
+    /// Describes how the given build differs from the recording, in the shortest run that shows a difference; null if no run does.
+    /// </summary>
     public string? Compare(MachineRegistration build, bool allowsOtherBytes) =>
         Runs.OrderBy(static run => run.Steps.Length)
             .Select(run =>

@@ -8,7 +8,7 @@ namespace Wetware.Testing.Machines;
 
 /// <summary>Everything that decides a simulated run.</summary>
 /// <param name="Seed">Decides the cluster, and all timing in it.</param>
-/// <param name="Program">The calls.</param>
+/// <param name="Program">The calls that the clients make.</param>
 /// <param name="Faults">The faults.</param>
 internal sealed record Scenario<TInput>(ulong Seed, ConcurrentProgram<TInput> Program, PlannedFault[] Faults)
 {
@@ -53,7 +53,9 @@ internal sealed record Scenario<TInput>(ulong Seed, ConcurrentProgram<TInput> Pr
         return new(random.Next(), program, [.. faults.OrderBy(static fault => fault.AfterCalls)]);
     }
 
-    /// <summary>Simpler scenarios: with fewer faults, with a simpler program, or with earlier faults.</summary>
+    /// <summary>
+    /// Simpler scenarios: with fewer faults, or with fewer or simpler calls. If calls are removed, the faults may also move earlier.
+    /// </summary>
     public IEnumerable<Scenario<TInput>> Shrink(Func<TInput, IEnumerable<TInput>> simpler)
     {
         for (var run = Faults.Length; run > 0; run /= 2)

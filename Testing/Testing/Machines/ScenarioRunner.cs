@@ -13,8 +13,8 @@ internal sealed class ScenarioRunner<TInput, TOutput>(
 )
 {
     /// <summary>
-    /// The most simulation events for each call and fault. The limit applies once while faults last, and again afterwards. A call takes
-    /// about a hundred.
+    /// A run's budget of simulation events, for each call and each fault in its scenario. A call takes about a hundred events. When the
+    /// budget is spent, all faults end, and the run gets the same budget again. If calls are unfinished even then, the run fails.
     /// </summary>
     private const long EventsPerCallMax = 2_000;
 
@@ -54,7 +54,8 @@ internal sealed class ScenarioRunner<TInput, TOutput>(
             return Defect.Of(SimulationProblem.MachineFailed, text, cause);
         }
 
-        // Replay first, and compare across processes: nondeterminism would otherwise be reported as a wrong output.
+        // Before reporting a difference from the model, replay the log on other instances, also with other clocks and string hashes.
+        // Nondeterminism would otherwise be reported as a wrong output.
         var defect = new Replay<TInput, TOutput>(workload).FindDefect(hasFailed: stopped is not null || wrong is not null);
         if (stopped is null && defect is null or { Problem: SimulationProblem.NondeterministicApply })
         {
@@ -125,7 +126,9 @@ internal sealed class ScenarioRunner<TInput, TOutput>(
             Hash = (sum.Hash * 31) + world.Agenda.Hash,
         };
 
-    /// <summary>Returns what has stopped the run, or null.</summary>
+    /// <summary>
+    /// Runs the scenario in a simulated cluster. Returns the exception that stopped the run; null if all calls have ended.
+    /// </summary>
     private static Exception? Simulate(Scenario<TInput> scenario, MachineWorkload<TInput, TOutput> workload)
     {
         try

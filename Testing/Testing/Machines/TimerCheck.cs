@@ -14,10 +14,12 @@ internal static class TimerCheck
     /// <summary>The number of ticks after which timers that still fire count as endless.</summary>
     private const int TicksMax = 10_000;
 
-    /// <summary>The shortest average period that a timer may keep for ever.</summary>
+    /// <summary>
+    /// The shortest average period at which timers may keep firing for ever. Faster timers are a defect if they never stop.
+    /// </summary>
     private const int PeriodMillisecondsMin = 10;
 
-    /// <param name="journal">The log.</param>
+    /// <param name="journal">The log of a finished run. The check starts from the state after its last entry.</param>
     /// <param name="mustEnd">Whether timers must eventually stop, even if they repeat slowly enough.</param>
     public static Defect? FindDefect(Journal journal, bool mustEnd)
     {

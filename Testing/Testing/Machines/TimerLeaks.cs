@@ -9,12 +9,14 @@ namespace Wetware.Testing.Machines;
 internal static class TimerLeaks
 {
     /// <summary>
-    /// The number of idle timers that are accepted as periodic jobs if the model has no timers. More suggest a leak of one timer
-    /// for each key.
+    /// The number of endless timers without an effect that are accepted as periodic jobs. More suggest a leak of one timer for each key.
+    /// None is accepted if the user's model has timers, and all of those have ended.
     /// </summary>
     private const int JobsMax = 2;
 
-    /// <summary>A timer is leaked if this many final ticks, which span decades, neither change the state nor publish.</summary>
+    /// <summary>
+    /// A timer is leaked if this many final jumps of the clock, which span decades, neither change the state nor publish.
+    /// </summary>
     private const int IdleTicksMin = 4;
 
     public static Defect? FindDefect(Journal journal)

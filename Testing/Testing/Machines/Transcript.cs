@@ -2,13 +2,16 @@ using Wetware.Queue.Applications;
 
 namespace Wetware.Testing.Machines;
 
-/// <summary>A log, and how one instance behaved after each entry. Other instances are compared with it.</summary>
+/// <summary>A log, and how one instance of a state machine behaved after each entry. Other instances are compared with it.</summary>
 internal sealed class Transcript(byte[][] queries, List<(LogEntry Entry, Observation Seen)> steps, INarrator narrator)
 {
-    /// <summary>Applies the rest of the log to an instance. Returns its first difference, or null.</summary>
+    /// <summary>
+    /// Applies the rest of the log to an instance. Describes the first way in which it behaves differently from this transcript; null if
+    /// there is none.
+    /// </summary>
     /// <param name="core">The instance.</param>
     /// <param name="first">The position of its next entry.</param>
-    /// <param name="asksOnlyAtEnd">Whether it answers no query until the last entry.</param>
+    /// <param name="asksOnlyAtEnd">Whether the instance is queried only after the last entry, instead of after each one.</param>
     /// <param name="prepare">Runs before each entry.</param>
     public string? Compare(MachineCore core, int first = 0, bool asksOnlyAtEnd = false, Action? prepare = null)
     {

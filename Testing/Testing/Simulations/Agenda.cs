@@ -25,7 +25,7 @@ internal sealed class Agenda(ulong seed)
 
     public void At(long time, Action action) => _events.Enqueue(action, (Math.Max(time, Now), _order++));
 
-    /// <summary>Schedules an event after a random time, at most twice the mean.</summary>
+    /// <summary>Schedules an event after a random delay of up to twice <c>mean</c>, in microseconds.</summary>
     public void After(long mean, Action action) => At(Now + 1 + (long)Random.Below((ulong)(2 * mean)), action);
 
     public void Mix(ulong value) => Hash = (Hash ^ value) * 1099511628211UL;

@@ -12,7 +12,7 @@ internal enum FaultKind
     /// <summary>A process ends, mostly because of a power failure.</summary>
     Crash,
 
-    /// <summary>Rarely, the power fails everywhere.</summary>
+    /// <summary>With a probability of 20 %, all nodes crash at once. Otherwise, nothing happens.</summary>
     CrashAll,
 
     /// <summary>A node is paused for a while.</summary>
@@ -65,7 +65,10 @@ internal enum FaultKind
     /// <summary>The leader is asked for a second change of the members before the first can be committed.</summary>
     Overlap,
 
-    /// <summary>About half of the voters are exchanged, and the configuration stays joint until a later change.</summary>
+    /// <summary>
+    /// About half of the voters are exchanged, and the group stays in joint consensus, where it needs a majority of both the old and the
+    /// new voters, until a later change.
+    /// </summary>
     StayJoint,
 
     /// <summary>A node is cut off from all others.</summary>

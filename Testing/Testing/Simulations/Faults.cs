@@ -43,7 +43,7 @@ internal sealed class Faults(Simulation world)
         Operator.Begin();
     }
 
-    /// <summary>Ends all temporary faults. Lost data stays lost.</summary>
+    /// <summary>Ends all temporary faults, and restarts the nodes that are down. Lost data stays lost.</summary>
     public void End()
     {
         world.Network.Heal();
@@ -62,7 +62,7 @@ internal sealed class Faults(Simulation world)
         }
     }
 
-    /// <summary>A node stopped by itself.</summary>
+    /// <summary>Called when a node has stopped by itself because of its disk. Schedules its restart.</summary>
     public void Died(SimNode node, Exception failure)
     {
         Deaths++;
@@ -300,7 +300,7 @@ internal sealed class Faults(Simulation world)
         }
         else
         {
-            // Damages many records, but not all of the last batch, because this would look like a torn write.
+            // Damage many sectors, but spare the last synced write of each file: damage there would look like a torn write.
             var chance = 0.1 * random.NextDouble();
             node.Disk.CorruptAtRest(name => IsSegment(name) || world.Agenda.Random.Chance(0.1), chance, sparesLastSynced: true);
         }
@@ -336,9 +336,9 @@ internal sealed class Faults(Simulation world)
     }
 
     /// <summary>
-    /// Whether the group survives the permanent loss of this node. Its leader must have the latest term, and a durable entry of that term.
-    /// Everything that a witness has from other leaders is then older, so the witness votes for this leader after every power failure,
-    /// provided that the leader sends it only durable entries.
+    /// Whether the group survives the permanent loss of this node. The group's leader must be another node, and must have the latest term,
+    /// and a durable entry of that term. Everything that a witness has from other leaders is then older, so the witness votes for this
+    /// leader after every power failure, provided that the leader sends it only durable entries.
     /// </summary>
     private bool CanLose(SimNode node, int group)
     {
@@ -382,7 +382,7 @@ internal sealed class Faults(Simulation world)
         }
     }
 
-    /// <summary>Damages a used sector in most of the segments.</summary>
+    /// <summary>For each segment file of the log: damages one written sector, with a probability of 80 %.</summary>
     private void RotOneOfEach(SimulatedDisk disk)
     {
         foreach (var name in disk.List().Where(IsSegment))
@@ -401,7 +401,7 @@ internal sealed class Faults(Simulation world)
 
     private static bool IsSegment(string name) => name.EndsWith(".log", StringComparison.Ordinal);
 
-    /// <summary>The next write is written to another position.</summary>
+    /// <summary>Makes the node's next disk write land at a wrong position of its file.</summary>
     private void Misdirect(SimNode node)
     {
         if (MayDamage(node) && node.IsUp)

@@ -8,7 +8,8 @@ namespace Wetware.Testing.Simulations;
 /// <summary>
 /// Observes all members of a group, and throws at the first forbidden event: two leaders in a term, logs that match at an index but not
 /// before it, a leader that is missing a committed entry, two different commands or replies at an index, different states after an index,
-/// an acknowledgment or a commit that a crash could undo, or a read that is older than the visible state at its request.
+/// an acknowledgment or a commit that a crash could undo, or a read that misses an entry which some member had applied before the read was
+/// requested.
 /// </summary>
 internal sealed class GroupOracle(int group, bool hasMembershipChanges)
 {
@@ -32,7 +33,10 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
 
     public long Elections => _leaders.Count;
 
-    /// <summary>Elections that took a majority of the old members and one of the new.</summary>
+    /// <summary>
+    /// The number of elections that were won in a joint configuration, which needs a majority of the old voters and a majority of the new
+    /// voters.
+    /// </summary>
     public long JointElections { get; private set; }
 
     /// <summary>How often the configuration has changed.</summary>
@@ -196,7 +200,8 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     }
 
     /// <summary>
-    /// Checks that all replicas execute the same command with the same reply at an index. Returns true for the first replica.
+    /// Checks that all replicas execute the same command with the same reply at an index. Returns true if no replica has executed that
+    /// index before.
     /// </summary>
     public bool Executed(NodeId id, LogIndex index, ulong command, ulong reply)
     {
@@ -299,7 +304,8 @@ internal sealed class GroupOracle(int group, bool hasMembershipChanges)
     }
 
     /// <summary>
-    /// A member starts. Checks that it knows its vote, and that each entry follows the one after which it was appended (log matching).
+    /// A member starts. Checks that it knows its vote and where its log ends, and that each entry follows the one after which it was
+    /// appended (log matching).
     /// </summary>
     public void Started(NodeId id, GroupLog stored)
     {

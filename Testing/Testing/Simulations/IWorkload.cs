@@ -26,16 +26,20 @@ internal interface IWorkload
     /// <summary>Returns a client's next request; false if there is none now.</summary>
     bool TryBegin(int client, out ClientRequest request);
 
-    /// <summary>The first replica applied the command, at this index of the log.</summary>
+    /// <summary>Called once for each log entry that holds the command, when the earliest replica applies that entry.</summary>
     void Applied(ulong number, LogIndex index, ReadOnlySpan<byte> reply);
 
-    /// <summary>The client received the answer. For a query, <paramref name="index"/> is the one that the replica had applied.</summary>
+    /// <summary>
+    /// The client received the answer. For a query, <paramref name="index"/> is the last log index that the answering replica had applied.
+    /// </summary>
     void Answer(ulong number, LogIndex index, ReadOnlySpan<byte> reply);
 
     /// <summary>The client gives up. The request may have taken effect, or may still do so.</summary>
     void Abandon(ulong number);
 
-    /// <summary>Starts no more operations, unless the number of operations is limited.</summary>
+    /// <summary>
+    /// Tells the workload to start no more operations. A workload with a fixed list of operations ignores this, and runs to its end.
+    /// </summary>
     void End();
 
     /// <summary>

@@ -26,7 +26,10 @@ internal sealed class MemberFaults(Simulation world)
         _ = leader.Raft.ProposeConfChange(new ConfChangeV2(ConfChangeTransition.Auto, [.. changes], default));
     }
 
-    /// <summary>Enters a joint configuration whose halves have different majorities.</summary>
+    /// <summary>
+    /// Proposes a joint configuration whose new voters are the leader and a random half of the other nodes, so that a majority of the old
+    /// voters need not be a majority of the new. The group stays in it until a later change.
+    /// </summary>
     public void EnterJoint(SimMember leader)
     {
         var changes = world.Nodes.Select(node => new ConfChangeSingle(

@@ -16,7 +16,8 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
     // For each follower: the term and the end of the last lease that it has granted.
     private readonly Dictionary<NodeId, (Term Term, long Until)> _leases = [];
 
-    // For each member: the highest term that it may enter in spite of a lease.
+    // For each member: the highest term that it may enter in spite of a lease, because it learned of that term from a leadership transfer,
+    // or from a message other than a request for its vote.
     private readonly Dictionary<NodeId, Term> _released = [];
 
     private long Now => world.Agenda.Now;
@@ -183,7 +184,7 @@ internal sealed class ReadOracle(Simulation world) : RuleOracle
         /// <summary>When the last request for a read index arrived from each member.</summary>
         public Dictionary<NodeId, long> AskedAt { get; } = [];
 
-        /// <summary>When the leader last had each configuration.</summary>
+        /// <summary>For each configuration of members: the last time at which it was in force on the leader.</summary>
         public Dictionary<ConfState, long> UsedAt { get; } = [];
     }
 }

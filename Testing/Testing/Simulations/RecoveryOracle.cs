@@ -13,8 +13,8 @@ namespace Wetware.Testing.Simulations;
 internal sealed class RecoveryOracle : RuleOracle
 {
     /// <summary>
-    /// The n-th moment of a kind is sampled with a chance of this number divided by n. So rare kinds are sampled about as often as frequent
-    /// ones.
+    /// The n-th moment of a kind, such as a vote or a write to the state file, is sampled with a chance of this number divided by n. So
+    /// rare kinds are sampled about as often as frequent ones.
     /// </summary>
     private const double TrialsPerKind = 4;
 

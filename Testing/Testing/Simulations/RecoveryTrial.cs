@@ -23,7 +23,8 @@ internal sealed class RecoveryTrial(SimulatedDisk disk, LogOptions options, SimM
     {
         try
         {
-            // Only the state file gets garbage. In a log segment, garbage would count as damage rather than a torn write.
+            // The crash leaves random bytes only in the state file, which holds the terms and votes. In a log segment, garbage would count
+            // as damage rather than a torn write.
             disk.Faults = new()
             {
                 SurviveChance = _random.NextDouble(),

@@ -16,7 +16,8 @@ internal sealed class ReplicationOracle(Simulation world) : RuleOracle
     {
         Note(member.Raft.HardState.Commit, isLeader: member.Raft.SoftState.Role == Role.Leader);
 
-        // A follower checks such a commit index against its log, so the mistake would show only as a false report of lost entries.
+        // A heartbeat's commit index must not exceed what the follower has acknowledged. The follower checks that index against its own
+        // log, so without this rule the mistake would show only as a false report of lost entries.
         if (message.Type == MessageType.MsgHeartbeat && message.Commit > _acknowledged.GetValueOrDefault((message.Term, message.To)))
         {
             throw member.Oracle.Failure(

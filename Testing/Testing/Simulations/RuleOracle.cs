@@ -20,10 +20,15 @@ internal abstract class RuleOracle
     /// <summary>An iteration of a member's Raft loop has ended. It may have handled several events.</summary>
     public virtual void Turned(SimMember member, in MemberState before, in MemberState now) { }
 
-    /// <summary>A member has answered a read that began at a virtual time.</summary>
+    /// <summary>
+    /// A member has answered a read with the given read index. The read began at <c>askedAt</c>, in microseconds of virtual time.
+    /// </summary>
     public virtual void Read(SimMember member, LogIndex index, long askedAt) { }
 
-    /// <summary>Whether a majority of each half of a configuration agrees. It does not use the code under test.</summary>
+    /// <summary>
+    /// Whether a majority of the voters agrees, and in a joint configuration also a majority of the outgoing voters. It does not use the
+    /// quorum code under test.
+    /// </summary>
     protected static bool IsQuorum(ConfState config, Func<NodeId, bool> agrees) =>
         config.Voters.Count(agrees) > config.Voters.Length / 2
         && (config.VotersOutgoing.IsEmpty || config.VotersOutgoing.Count(agrees) > config.VotersOutgoing.Length / 2);

@@ -11,7 +11,7 @@ internal sealed class SimLogWork(Simulation world, SimNode node) : ILogScheduler
 {
     private readonly int _life = node.Life;
 
-    /// <summary>The current write to the disk.</summary>
+    /// <summary>The action that performs the log's pending write to the disk; null if no write is pending.</summary>
     public Action? Flushing { get; private set; }
 
     public void Flush(Action run)

@@ -40,7 +40,10 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     /// <summary>Whether the node is a witness (a voter that stores no payloads) whenever it is a member.</summary>
     public bool IsWitness { get; } = id == options.Witness;
 
-    /// <summary>The highest index that damage has removed from this member and that is not yet restored.</summary>
+    /// <summary>
+    /// The highest index that the member's log had lost, as found at its last start; zero if none. It stays set after the entries are
+    /// restored.
+    /// </summary>
     public LogIndex LostUpTo { get; private set; }
 
     /// <summary>An upper bound on how up to date the member's log was at its start, including the entries that it cannot read.</summary>

@@ -64,7 +64,9 @@ internal sealed class SimOperator(Simulation world)
         }
     }
 
-    /// <summary>Sometimes pauses a leader during a joint configuration, so that the next leader needs a majority of both halves.</summary>
+    /// <summary>
+    /// Sometimes pauses a leader during a joint configuration, so that the next leader needs a majority of both the old and the new voters.
+    /// </summary>
     public void Watch(SimNode node, SimMember member)
     {
         if (
@@ -128,8 +130,8 @@ internal sealed class SimOperator(Simulation world)
 
     /// <summary>
     /// Whether rolling the node's disk back to its copy is a fault that a protocol can survive. The leader must know what the node has
-    /// acknowledged. The other voters must have reached the node's term, and have lost nothing themselves. The copy must contain the
-    /// configuration of members.
+    /// acknowledged. The other voters must have reached the node's term, and have lost nothing themselves. The copy must contain the node's
+    /// current configuration of members.
     /// </summary>
     private bool CanRollBack(SimNode node)
     {

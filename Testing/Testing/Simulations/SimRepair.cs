@@ -124,7 +124,7 @@ internal sealed class SimRepair(Simulation world)
         ref var random = ref world.Agenda.Random;
         var segment = segments[^random.Between(1, random.Between(1, segments.Length))];
 
-        // Leave the last frame intact, or the damage would look like a torn write.
+        // Leave the segment's last written sector intact, or the damage would look like a torn write.
         var end = disk.Contents(segment).AsSpan().LastIndexOfAnyExcept((byte)0) / SimNode.SectorBytes;
         var first = random.Between(1, Math.Max(1, end));
         end = Math.Min(end, first + random.Between(1, 8));

@@ -38,11 +38,12 @@ internal sealed class SimTransfer
         }
     }
 
-    /// <summary>How long the next piece must wait because of the sender's rate.</summary>
+    /// <summary>How long the next piece must wait because of the sender's rate limit.</summary>
     public TimeSpan Take(TimeSpan now) => _intake is null || _source.IsDone ? TimeSpan.Zero : _source.Take(now);
 
     /// <summary>
-    /// Asks the receiver for its position, then passes it the next piece, and finally the message. Returns false if the transfer failed.
+    /// Performs one step of the transfer. The first step asks the receiver how many bytes it already has. Each later step passes it one
+    /// piece, and the last step delivers the Raft message that announces the snapshot. Returns false if the transfer failed.
     /// </summary>
     public bool TryStep(SimNode to)
     {
@@ -76,7 +77,9 @@ internal sealed class SimTransfer
         }
     }
 
-    /// <summary>Releases the resources. The stored data stays.</summary>
+    /// <summary>
+    /// Closes both ends of the transfer. What the receiver has stored stays, so that a later transfer can resume from it.
+    /// </summary>
     public void End()
     {
         _source.Dispose();

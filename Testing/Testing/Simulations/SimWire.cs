@@ -7,7 +7,7 @@ using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Testing.Simulations;
 
-/// <summary>Encodes a request and decodes it again, as the wire does.</summary>
+/// <summary>Encodes a batch of Raft messages in the wire format and decodes it again, as a real connection does.</summary>
 internal static class SimWire
 {
     public static (GroupId Group, Message Message)[] Copy(MessageBatch batch)

@@ -5,8 +5,8 @@ using Wetware.Raft;
 namespace Wetware.Testing.Simulations;
 
 /// <summary>
-/// A cluster in virtual time, with its network, disks and clocks, from one seed. The same seed gives the same run and the same hash. Throws
-/// <see cref="SimulationFailure"/> at the first forbidden event.
+/// A cluster in virtual time, with its network, disks and clocks, from one seed. The same seed gives the same run, and the same hash of its
+/// events. Throws <see cref="SimulationFailure"/> at the first forbidden event.
 /// </summary>
 internal sealed class Simulation
 {

@@ -99,13 +99,13 @@ internal sealed record SimulationOptions
     /// <summary>The maximum rate at which a node sends snapshots.</summary>
     public required long SnapshotBytesPerSecond { get; init; }
 
-    /// <summary>How long a segment of the log is.</summary>
+    /// <summary>The size of a segment file of the log, in disk sectors.</summary>
     public int SegmentSectors { get; init; } = 128;
 
     /// <summary>The maximum number of pieces of a snapshot in a transfer.</summary>
     public int TransferPiecesMax { get; init; } = 4;
 
-    /// <summary>The number of silent ticks after which a member is replaced.</summary>
+    /// <summary>The number of ticks without a message from a member after which the leader considers it dead, and may replace it.</summary>
     public int DeadTicks { get; init; } = 6_000;
 
     /// <summary>Whether each <see cref="RuleOracle"/> checks the run too. They test Raft and the log, and do not change the run.</summary>
@@ -160,7 +160,8 @@ internal sealed record SimulationOptions
         var preVote = hasChanges || random.Chance(0.8);
         var checkQuorum = hasChanges || random.Chance(0.8);
         var voters = hasChanges ? random.Between(1, nodes) : nodes;
-        // With a witness, the loss of one disk or of an up-to-date voter can block a group permanently.
+        // A run has damage or a witness, but never both. With a witness, the loss of one disk or of an up-to-date voter can block a group
+        // permanently.
         var hasDamage = !hasChanges && random.Chance(0.5);
         var isPadded = random.Chance(0.05);
         // Draw the level from a copy of the generator, so that adding a level does not change a seed's other parameters.
@@ -182,7 +183,7 @@ internal sealed record SimulationOptions
             ClientMicrosMean = random.Between(10, 600) * 1000L,
             HasMembershipChanges = hasChanges,
             HasDiskFaults = random.Chance(0.5),
-            // While the voters change, a group may not survive even one damaged disk.
+            // Only runs without membership changes have damage: while the voters change, even one damaged disk can be fatal to a group.
             HasDamage = hasDamage,
             SurviveChance = random.Chance(0.3) ? 0 : 0.8 * random.NextDouble(),
             Clients = random.Between(1, 8),

@@ -22,7 +22,8 @@ internal static class ApplicationHooks
     public static void NoteLock(object _, object __, object keeper) => Note(LeaseKind.Lock, ((TicketKeeper)keeper).Ticket.Lease.TimeToLive);
 
     /// <summary>
-    /// Records a renewal as taking a lock, because any process may renew a lease. It assumes the longest lock lease seen in the run.
+    /// Records the renewal of a lock's lease as if the calling process had taken the lock, because the process that renews it need not be
+    /// the one that acquired it. The lease's length is assumed to be that of the longest lock lease seen in the run.
     /// </summary>
     [Hook($"{nameof(LockClient)}::{nameof(LockClient.RenewAsync)}(*)")]
     public static void NoteRenewal()
@@ -62,9 +63,10 @@ internal static class ApplicationHooks
     public static void EndConstructor(object handle) => Watch(handle, static (statics, type) => statics.EndConstructor(type));
 
     /// <summary>
-    /// Reports the start or end of a static constructor. This runs with hooks on, because reading static fields assigns hash codes and can
-    /// run other static constructors. It uses separate hash code counters: a constructor runs only once in a process, so it would otherwise
-    /// shift the hash codes of just that run.
+    /// Reports the start or end of a static constructor to the tracker that resets static fields between runs. The report runs with hooks
+    /// on, because reading static fields assigns hash codes and can run other static constructors. It uses separate hash code counters: a
+    /// constructor runs only once in the real process, which executes many runs, so it would otherwise shift the hash codes of just that
+    /// run.
     /// </summary>
     private static void Watch(object handle, Action<StaticFields, Type> note)
     {

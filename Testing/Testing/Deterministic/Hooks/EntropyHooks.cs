@@ -11,7 +11,7 @@ namespace Wetware.Testing.Deterministic.Hooks;
 internal static unsafe class EntropyHooks
 {
     // The layout of the runtime's object header: the flags BIT_SBLK_IS_HASH_OR_SYNCBLKINDEX and BIT_SBLK_IS_HASHCODE, the mask
-    // MASK_HASHCODE, and the header's offset from the first field.
+    // MASK_HASHCODE, and the header's offset from the first field, in 32-bit words.
     private const int HasHashCode = 0x0C00_0000;
     private const int HashCodeBits = 0x03FF_FFFF;
     private const int HeaderOffset = -3;
@@ -48,7 +48,7 @@ internal static unsafe class EntropyHooks
         }
     }
 
-    /// <summary>Replaces the generator of OpenSSL in this process, with <c>RAND_set_rand_method</c>.</summary>
+    /// <summary>Replaces the random number generator of OpenSSL in this real process, with <c>RAND_set_rand_method</c>.</summary>
     internal static void ControlOpenSsl()
     {
         var major = OperatingSystem.IsLinux() ? SafeEvpPKeyHandle.OpenSslVersion >> 28 : 0;

@@ -9,7 +9,7 @@ namespace Wetware.Testing.Deterministic.Hooks;
 /// <summary>Hooks that redirect the native functions on file descriptors to the simulated disk.</summary>
 internal static unsafe class FileHooks
 {
-    // EXT4_SUPER_MAGIC, LOCK_EX, LOCK_UN, F_SETLEASE, DT_DIR and DT_REG.
+    // EXT4_SUPER_MAGIC, LOCK_EX, LOCK_UN, FALLOC_FL_PUNCH_HOLE, F_SETLEASE, DT_DIR and DT_REG.
     private const int Ext4 = 0xEF53;
     private const int LockExclusive = 2;
     private const int Unlock = 8;

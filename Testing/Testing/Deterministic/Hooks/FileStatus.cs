@@ -2,7 +2,9 @@ using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>The runtime's <c>FileStatus</c>, as 64-bit words.</summary>
+/// <summary>
+/// Fills in the .NET runtime's native <c>FileStatus</c> struct, which is its form of <c>stat</c>. Positions in it count 64-bit words.
+/// </summary>
 internal static unsafe class FileStatus
 {
     private const int Words = 15;

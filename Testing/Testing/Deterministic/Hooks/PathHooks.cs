@@ -194,7 +194,7 @@ internal static unsafe class PathHooks
         return Result(Errno.ReadOnly);
     }
 
-    /// <summary>The runtime's portable flags.</summary>
+    /// <summary>The platform-independent flags that the .NET runtime passes to its native <c>Open</c>.</summary>
     [Flags]
     internal enum OpenFlags
     {

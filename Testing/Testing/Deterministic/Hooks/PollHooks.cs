@@ -10,7 +10,7 @@ namespace Wetware.Testing.Deterministic.Hooks;
 /// </summary>
 internal static unsafe class PollHooks
 {
-    // POLLIN and POLLOUT, which epoll shares; EPOLL_CTL_DEL; and the runtime's SocketEvents.Read with Write.
+    // POLLIN and POLLOUT, which have the same values in epoll; EPOLL_CTL_DEL; and the runtime's SocketEvents.Read | SocketEvents.Write.
     private const int Readable = 1;
     private const int Writable = 4;
     private const int Delete = 2;

@@ -10,7 +10,7 @@ internal static unsafe class SystemCall
 {
     public static IDescriptor? Find(long descriptor) => Kernel.Current.Descriptors[descriptor];
 
-    /// <summary>The result, or -1 with <c>errno</c>.</summary>
+    /// <summary>Sets <c>errno</c>. Returns the value if there is no error, and otherwise -1.</summary>
     public static long Result(Errno error, long value = 0)
     {
         Marshal.SetLastSystemError((int)error);

@@ -4,7 +4,11 @@ using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Hooks;
 
-/// <summary>Locks and signals stay real, but a thread waits for them in the scheduler. In .NET 11, a monitor that someone waits for is a <see cref="Lock"/>.</summary>
+/// <summary>
+/// Hooks for locks, monitors and wait handles. These objects stay the runtime's own, but a thread waits for them in the simulator's
+/// scheduler instead of blocking in the real kernel. In .NET 11, the runtime implements a monitor that a thread waits for as a
+/// <see cref="Lock"/>.
+/// </summary>
 internal static class WaitHooks
 {
     [Hook("Monitor::Enter_Slowpath(Object)", Runtime = 10)]

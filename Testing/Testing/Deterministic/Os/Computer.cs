@@ -1,6 +1,6 @@
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>A simulated host as the kernel sees it: an address, a clock, a disk, and at most one process.</summary>
+/// <summary>A simulated host as the simulated kernel sees it: an address, a clock, a disk, and at most one process.</summary>
 internal sealed class Computer(Kernel kernel, string name, uint address)
 {
     private static readonly DateTime s_start = new(2030, 1, 1, 0, 0, 0, DateTimeKind.Utc);
@@ -26,7 +26,7 @@ internal sealed class Computer(Kernel kernel, string name, uint address)
     /// <summary>Its listening and datagram sockets.</summary>
     public List<OsSocket> Bound { get; } = [];
 
-    /// <summary>The ports on which it has ever listened.</summary>
+    /// <summary>The ports to which any socket of this host has ever been bound.</summary>
     public HashSet<int> KnownPorts { get; } = [];
 
     public int LastPort { get; set; }

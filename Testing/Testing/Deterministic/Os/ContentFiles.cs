@@ -1,8 +1,12 @@
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>The real files that are deployed with a program. Each is copied to a simulated disk when the program first asks for it.</summary>
-/// <param name="Folders">Where they are. The first that has a file wins.</param>
-/// <param name="IsAll">Whether all files are deployed, or only appsettings*.json and wwwroot.</param>
+/// <summary>
+/// The real files that are deployed with a program. Each is copied to a simulated disk when the program first asks for it.
+/// </summary>
+/// <param name="Folders">The real folders that hold the files. A file is taken from the first folder that has it.</param>
+/// <param name="IsAll">
+/// If true, all files are deployed, except the folders ww-data, tmp, bin and obj. If false, only appsettings*.json and wwwroot are.
+/// </param>
 internal sealed record ContentFiles(string[] Folders, bool IsAll)
 {
     /// <summary>
@@ -10,7 +14,9 @@ internal sealed record ContentFiles(string[] Folders, bool IsAll)
     /// </summary>
     public const string DataFolder = "ww-data";
 
-    /// <summary>The real file or folder for a path below the mount point; null for none.</summary>
+    /// <summary>
+    /// The real file or folder for a path that is relative to the root of the simulated disk; null if nothing is deployed there.
+    /// </summary>
     public string? Find(string relative)
     {
         var top = relative.Split('/')[0];
@@ -20,7 +26,7 @@ internal sealed record ContentFiles(string[] Folders, bool IsAll)
             : null;
     }
 
-    /// <summary>The names in a folder.</summary>
+    /// <summary>The names in the real folders that correspond to a folder of the simulated disk.</summary>
     public IEnumerable<string> List(string relative) =>
         Folders
             .Select(folder => Path.Combine(folder, relative))

@@ -1,6 +1,8 @@
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>The descriptors of all processes. Their numbers are above those of real ones.</summary>
+/// <summary>
+/// The file descriptors of all simulated processes. Their numbers are above those of real descriptors, so a hook can tell the two apart.
+/// </summary>
 internal sealed class DescriptorTable
 {
     private const int First = 1 << 24;

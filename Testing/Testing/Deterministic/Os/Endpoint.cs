@@ -3,7 +3,7 @@ using System.Net;
 
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>An IPv4 address in host order, and a port. IPv6 sockets see it as a mapped address.</summary>
+/// <summary>An IPv4 address in host byte order, and a port. IPv6 sockets see it as a mapped address.</summary>
 internal readonly record struct Endpoint(uint Address, int Port)
 {
     public const uint Any = 0;
@@ -16,7 +16,10 @@ internal readonly record struct Endpoint(uint Address, int Port)
 
     public IPAddress Ip => new(BinaryPrimitives.ReverseEndianness(Address));
 
-    /// <summary>Reads a <c>sockaddr</c>; null if the simulated network has no such addresses.</summary>
+    /// <summary>
+    /// Reads a <c>sockaddr</c>; null for a kind of address that the simulated network lacks, such as a Unix socket or an IPv6 address
+    /// without an IPv4 equivalent.
+    /// </summary>
     public static Endpoint? Read(ReadOnlySpan<byte> native)
     {
         if (native[0] is not (FamilyV4 or FamilyV6))

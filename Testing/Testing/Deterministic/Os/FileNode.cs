@@ -22,7 +22,10 @@ internal sealed class FileNode(long number, SimulatedInode? content)
     /// <summary>The preallocated bytes.</summary>
     public long Reserved { get; set; }
 
-    /// <summary>The start of a hole that reaches to the end of the file, and takes no room.</summary>
+    /// <summary>
+    /// The offset at which a hole begins that reaches to the end of the file, and takes no disk space; <c>long.MaxValue</c> if there is
+    /// none.
+    /// </summary>
     public long HoleFrom { get; set; } = long.MaxValue;
 
     public bool IsDeleted { get; set; }

@@ -5,8 +5,8 @@ using Wetware.Testing.Disks;
 namespace Wetware.Testing.Deterministic.Os;
 
 /// <summary>
-/// The disk of a computer. Content is durable after a sync of its file, and a name after a sync of its folder. Changes of names reach the
-/// disk in their order, as with a journal.
+/// The disk of a simulated host. Content is durable after a sync of its file, and a name after a sync of its folder. Changes of names reach
+/// the disk in their order, as with a journal.
 /// </summary>
 internal sealed class FileSystem
 {

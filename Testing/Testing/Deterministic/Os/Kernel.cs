@@ -9,9 +9,9 @@ using Wetware.Linearizability.Weaving;
 namespace Wetware.Testing.Deterministic.Os;
 
 /// <summary>
-/// The processes, threads and time of one run, on the scheduler of the checker. A step is what a thread does between two switches.
-/// Each step draws its random numbers anew from the seed, so code that only a fresh process runs, such as a static constructor, does not
-/// change later steps.
+/// The simulated operating system: the processes, threads and time of one run. It uses the controlled scheduler of the linearizability
+/// checker, which runs one thread at a time. A step is what a thread does between two thread switches. Each step draws its random numbers
+/// anew from the seed, so code that only a fresh process runs, such as a static constructor, does not change later steps.
 /// </summary>
 internal sealed unsafe class Kernel : IStrategy, IDisposable
 {
@@ -21,7 +21,8 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
     private const int SampledSteps = 2_000;
 
     /// <summary>
-    /// After this many readings of a clock in one step, each further one advances it, so that a loop that waits for a time ends.
+    /// After this many readings of a clock in one step, each further reading advances virtual time, so that a loop that polls the clock
+    /// ends.
     /// </summary>
     private const int FreeReadings = 256;
 
@@ -98,12 +99,14 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     public long Steps { get; private set; }
 
-    /// <summary>The last native function of the scenario that this step has called.</summary>
+    /// <summary>The last native function that the user's code or one of its packages has called in this step; null if none.</summary>
     public string? NativeCall { get; set; }
 
     public void Dispose() => Scheduler.Dispose();
 
-    /// <summary>Drops the run's state after it has ended. The run's parked threads would otherwise keep that state in memory.</summary>
+    /// <summary>
+    /// Drops the run's state after it has ended. The run's threads stay blocked for ever, and would otherwise keep that state in memory.
+    /// </summary>
     public void ReleaseMemory()
     {
         Runtime = new();
@@ -140,7 +143,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         _setSimulated(false);
     }
 
-    /// <summary>Runs an action inside the scheduler after a delay. It must not wait.</summary>
+    /// <summary>Runs an action inside the scheduler after a delay in virtual time. The action must not wait.</summary>
     public void After(TimeSpan delay, Action action) => new VirtualTimer(Scheduler, action).Change(delay, TimeSpan.Zero);
 
     /// <summary>A time between half and twice the given one, and rarely much more.</summary>
@@ -168,7 +171,7 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
 
     public void Sleep(double milliseconds) => Wait(static () => false, milliseconds);
 
-    /// <summary>Lets the seed choose among all threads that can run.</summary>
+    /// <summary>Lets the scheduler switch to any thread that can run, or continue with the caller. The seed decides.</summary>
     public void Yield()
     {
         var process = OsProcess.Current;
@@ -178,7 +181,10 @@ internal sealed unsafe class Kernel : IStrategy, IDisposable
         BeginStep();
     }
 
-    /// <summary>A possible thread switch after the caller has woken another thread, which may overtake the caller here.</summary>
+    /// <summary>
+    /// Marks a point at which the scheduler may switch threads. It is called where the caller may have woken another thread, so that the
+    /// woken thread can overtake the caller.
+    /// </summary>
     public void Point()
     {
         if (--_pointsLeft == 0)

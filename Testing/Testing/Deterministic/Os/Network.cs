@@ -1,6 +1,6 @@
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>The computers of a run, and the links between them.</summary>
+/// <summary>The simulated hosts of a run, and the links between them.</summary>
 internal sealed class Network(Kernel kernel)
 {
     /// <summary>10.0.0.0.</summary>
@@ -28,8 +28,8 @@ internal sealed class Network(Kernel kernel)
     public TimeSpan Latency { get; set; } = TimeSpan.FromMicroseconds(250);
 
     /// <summary>
-    /// Whether connecting to a local port that never had a listener is simply refused. If false, it is reported as an attempt to
-    /// reach a real service.
+    /// Whether connecting to a local port that never had a listener is simply refused. If false, the run fails, because the code is
+    /// probably trying to reach a real service.
     /// </summary>
     public bool AllowsClosedPorts { get; set; }
 

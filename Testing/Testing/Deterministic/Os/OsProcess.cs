@@ -3,10 +3,16 @@ using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Testing.Deterministic.Os;
 
-/// <summary>The threads, work items and descriptors of a program. The threads of one that has ended stay parked, and run no cleanup.</summary>
+/// <summary>
+/// A simulated process: the threads, work items and descriptors of a program. When it ends, its threads stay blocked for ever, and run no
+/// cleanup.
+/// </summary>
 internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
 {
-    /// <summary>How long a pause waits for preempted threads, which may be spinning.</summary>
+    /// <summary>
+    /// The longest time for which <c>Pause</c> waits until no thread of the process is preempted. It needs a limit, because a spinning
+    /// thread is preempted again and again.
+    /// </summary>
     private const int SettleMilliseconds = 10 * Kernel.StallMillisecondsMax;
 
     private readonly List<ControlledThread> _suspended = [];
@@ -24,8 +30,8 @@ internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
     public bool HasEnded { get; private set; }
 
     /// <summary>
-    /// The number of its threads that were stopped although they could run. Such a thread may hold a lock in a static field, which all
-    /// simulated processes share.
+    /// The number of its threads that are currently preempted: stopped by the scheduler although they could run. Such a thread may hold a
+    /// lock in a static field, which all simulated processes share.
     /// </summary>
     public int Preempted { get; set; }
 
@@ -55,7 +61,9 @@ internal sealed class OsProcess(Kernel kernel, Computer computer, int id)
         }
     }
 
-    /// <summary>Starts async code that belongs to this process. It must handle its failures.</summary>
+    /// <summary>
+    /// Starts async code that belongs to this process. The code must handle its own exceptions, because nothing awaits its task.
+    /// </summary>
     public void Spawn(Func<Task> work) => Queue("main", () =>
         {
             kernel.Runtime.Owner.Value = this;

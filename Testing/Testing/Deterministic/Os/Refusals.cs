@@ -19,8 +19,11 @@ internal sealed class Refusals
 
     public void OnAccepted(Endpoint to) => _ports.Remove(to);
 
-    /// <summary>A line for each port.</summary>
-    /// <param name="listsClosedPorts">Whether to list ports without any listener. They are usual while a host is down.</param>
+    /// <summary>Returns a line for each such port, for a failure report.</summary>
+    /// <param name="listsClosedPorts">
+    /// Whether to list ports without any listener too, which are usual while a host is down. If false, only ports whose listener is bound
+    /// to loopback are listed.
+    /// </param>
     public string Describe(bool listsClosedPorts) =>
         string.Concat(
             _ports

@@ -32,6 +32,6 @@ internal sealed class RuntimeState
 
     public SortedSet<string> FailedRequests { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The native libraries that the run has called, which see the real computer.</summary>
+    /// <summary>The native libraries that the run has called, which bypass the simulation and see the real host.</summary>
     public SortedSet<string> NativeLibraries { get; } = new(StringComparer.Ordinal);
 }

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace Wetware.Testing.Deterministic.Os;
 
 /// <summary>
-/// A listener, or an end of a connection. Segments arrive in order. While the link is cut they are sent again with exponential backoff,
-/// until the connection times out. A host that no longer knows the connection resets it.
+/// A simulated TCP socket: a listener, or one end of a connection. Segments arrive in order. While the link is cut they are sent again with
+/// exponential backoff, until the connection times out. A host that no longer knows the connection resets it.
 /// </summary>
 internal sealed class TcpSocket(OsProcess process, bool isV6) : OsSocket(process, isV6)
 {

@@ -12,7 +12,9 @@ namespace Wetware.Testing.Deterministic.Patching;
 /// </summary>
 internal static class ApplicationPackages
 {
-    /// <summary>Returns their names in order. Packages that only Wetware or the test tools use are left out.</summary>
+    /// <summary>
+    /// Returns the sorted names of the packages with static fields. Packages that only Wetware or the test tools use are left out.
+    /// </summary>
     /// <param name="paths">The file of each assembly that is no part of the installed .NET, by name.</param>
     /// <param name="own">The user's own assemblies.</param>
     /// <param name="packages">The assemblies that belong neither to the user, nor to Wetware, nor to the test tools.</param>

@@ -29,7 +29,8 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
             return null;
         }
 
-        // Only the symbols say where the sources are, so a package without embedded ones need not be read.
+        // An assembly is the user's own if its symbol file or its source files exist on this host. Only debug symbols name the source
+        // files, so an assembly without symbols is a package, and need not be parsed.
         var hasSymbols =
             File.Exists(Path.ChangeExtension(path, ".pdb"))
             || file.ReadDebugDirectory().Any(static entry => entry.Type == DebugDirectoryEntryType.EmbeddedPortablePdb);
@@ -39,7 +40,7 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
             : null;
     }
 
-    /// <summary>Returns the path of the copy.</summary>
+    /// <summary>Patches an assembly, unless the cache already has the result. Returns the path of the patched copy.</summary>
     public string Patch(string path, ModuleRole role)
     {
         using var resolver = new DefaultAssemblyResolver();
@@ -75,7 +76,7 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
 
     private void Write(ModuleDefinition module, string folder, ModuleRole role)
     {
-        // This drops code that was compiled ahead of time, which would not call the hooks.
+        // Marking the module as IL-only drops its precompiled (ReadyToRun) code, which would not call the hooks.
         module.Attributes = ModuleAttributes.ILOnly;
         module.Architecture = TargetArchitecture.I386;
         var patcher = new ModulePatcher(module, hooks);

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace Wetware.Testing.Deterministic.Patching;
 
-/// <summary>Folders that are built once for a key, shared by the user's processes, and deleted after a week without use.</summary>
+/// <summary>
+/// A cache of folders on the real disk. Each folder is built once for its key, shared by all processes of the same user, and deleted after
+/// a week without use.
+/// </summary>
 internal sealed class FolderCache(string root)
 {
     private static readonly TimeSpan s_expiry = TimeSpan.FromDays(7);

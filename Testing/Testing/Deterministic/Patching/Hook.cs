@@ -2,8 +2,11 @@ using System.Reflection;
 
 namespace Wetware.Testing.Deterministic.Patching;
 
-/// <summary>A method of the simulator, and a method of the runtime that calls it through a function pointer.</summary>
-/// <param name="Target">See <see cref="HookAttribute"/>.</param>
+/// <summary>
+/// Pairs a handler, which is a method of the simulator, with its target: a method or native function that is patched to call the handler
+/// first, through a function pointer.
+/// </summary>
+/// <param name="Target">The name of the patched method. For its syntax, see <see cref="HookAttribute"/>.</param>
 /// <param name="Handler">The method of the simulator.</param>
 /// <param name="TakesName">See <see cref="HookAttribute.TakesName"/>.</param>
 /// <param name="IsOptional">See <see cref="HookAttribute.IsOptional"/>.</param>
@@ -15,10 +18,16 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName, b
     /// <summary>The target that stands for each native function which the application or a package imports.</summary>
     public const string AnyImport = "*";
 
-    /// <summary>The target that stands for each place at which the assembly of a scenario drops a task. It gets the task and the place.</summary>
+    /// <summary>
+    /// The target that stands for each place at which the assembly of a scenario discards a task without awaiting it. The handler gets the
+    /// task and its place in the source code.
+    /// </summary>
     public const string DiscardedTask = "discarded task";
 
-    /// <summary>The targets that stand for the start and the end of each static constructor of the application. They get its type.</summary>
+    /// <summary>
+    /// The targets that stand for the start and the end of each static constructor of the application. Their handlers get the handle of the
+    /// type that is being initialized.
+    /// </summary>
     public const string ConstructorBegins = "static constructor begins";
 
     /// <inheritdoc cref="ConstructorBegins"/>
@@ -44,7 +53,10 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName, b
             select new Hook(target, method, attribute.TakesName, attribute.IsOptional),
         ];
 
-    /// <summary>Sets the function pointers in the patched runtime of this process, and returns that of <see cref="Setter"/>.</summary>
+    /// <summary>
+    /// Stores the handlers' function pointers in the patched runtime of this process. Returns the function pointer of the method named by
+    /// <see cref="Setter"/>.
+    /// </summary>
     public static nint InstallAll()
     {
         var holder = typeof(object).Assembly.GetType(Holder, throwOnError: true)!;

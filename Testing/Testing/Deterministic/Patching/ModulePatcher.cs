@@ -55,8 +55,10 @@ internal sealed class ModulePatcher
     public static PlatformNotSupportedException Unknown(string target) =>
         new($"the cluster simulator does not know .NET {Environment.Version}: {target} is missing or has changed; update Wetware.Testing");
 
-    /// <summary>Patches the module, and returns the targets that it has.</summary>
-    /// <param name="isForeign">Whether it is a module of the user or of a package, whose imports are only observed.</param>
+    /// <summary>Patches the module, and returns the hook targets that were found in it.</summary>
+    /// <param name="isForeign">
+    /// Whether it is a module of the user or of a package, whose calls of native functions are only recorded, and not simulated.
+    /// </param>
     public List<string> Patch(bool isForeign)
     {
         var found = new List<string>();
@@ -110,7 +112,7 @@ internal sealed class ModulePatcher
         }
     }
 
-    /// <summary>Shows the simulator the start and the end of the static constructor of each type that has static state.</summary>
+    /// <summary>Inserts hooks at the start and the end of the static constructor of each type that has static state.</summary>
     public void WatchStaticConstructors()
     {
         var begins = AddRelay("ConstructorBegins", Hook.ConstructorBegins);
@@ -124,7 +126,8 @@ internal sealed class ModulePatcher
             var code = body.GetILProcessor();
             body.SimplifyMacros();
 
-            // A branch to a return must reach the call, so the return itself becomes the call's first instruction.
+            // Turn each return into a nop, and put the hook's call and a new return after it. A call inserted before the return would be
+            // skipped by branches that jump to that return.
             foreach (var exit in body.Instructions.Where(static one => one.OpCode == OpCodes.Ret).ToList())
             {
                 exit.OpCode = OpCodes.Nop;
@@ -162,7 +165,10 @@ internal sealed class ModulePatcher
             _ => OpCodes.Conv_I4,
         };
 
-    /// <summary>Moves an import to a new method, and gives the old one a body that calls it.</summary>
+    /// <summary>
+    /// Moves a P/Invoke declaration to a new method. The original method gets a body that calls the new one, so that a hook can be inserted
+    /// into that body.
+    /// </summary>
     private static void Wrap(MethodDefinition import)
     {
         var real = new MethodDefinition(import.Name + "$real", import.Attributes, import.ReturnType)
@@ -190,7 +196,7 @@ internal sealed class ModulePatcher
         code.Emit(OpCodes.Ret);
     }
 
-    /// <summary>Adds a method that only passes its objects to a hook.</summary>
+    /// <summary>Adds a method that only passes its arguments, all of type <c>object</c>, to a hook's handler.</summary>
     private MethodDefinition AddRelay(string name, string target)
     {
         var relay = new MethodDefinition("Note", MethodAttributes.Assembly | MethodAttributes.Static, Types.Void);

@@ -6,7 +6,10 @@ using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Testing.Deterministic.Patching;
 
-/// <summary>A copy of this process's runtime and application with hooks. Most of its files are links; the originals are only read.</summary>
+/// <summary>
+/// A copy of this process's .NET runtime and application, patched to call the simulator's hooks. The worker, which is the child process
+/// that runs the simulations, starts from this copy. Most of its files are symbolic links; the originals are only read.
+/// </summary>
 /// <param name="Host">The path of the copy's <c>dotnet</c> executable.</param>
 /// <param name="Program">The assembly that starts the worker.</param>
 /// <param name="StatefulPackages">The application's packages that have static fields.</param>
@@ -127,7 +130,9 @@ internal sealed record PrivateRuntime(string Host, string Program, string[] Stat
         return new(Path.Combine(runtime, "dotnet"), Path.Combine(application, $"{Launcher}.dll"), stateful);
     }
 
-    /// <summary>Whether it belongs to the application or its packages, and not to .NET, to Wetware, or to the tools that run a test.</summary>
+    /// <summary>
+    /// Whether an assembly belongs to the application or its packages, and not to .NET, to Wetware, or to the tools that run a test.
+    /// </summary>
     private static bool IsForeign(string name, string path) =>
         !IsInstalled(path) && !name.StartsWith("Wetware.", StringComparison.Ordinal) && !Sandbox.IsTestTool(name);
 

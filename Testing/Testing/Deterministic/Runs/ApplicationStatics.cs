@@ -5,7 +5,10 @@ using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Testing.Deterministic.Runs;
 
-/// <summary>The static fields of the user's own assemblies in one worker. What cannot be restored in place needs a new process.</summary>
+/// <summary>
+/// Restores the static fields of the user's own assemblies between the runs of one worker (the child process that runs simulations). If
+/// some state cannot be restored in place, the next run needs a new worker.
+/// </summary>
 internal sealed class ApplicationStatics
 {
     /// <summary>
@@ -14,7 +17,10 @@ internal sealed class ApplicationStatics
     /// </summary>
     public StaticFields Fields { get; } = new(static _ => true, IsRestored);
 
-    /// <summary>Call it between runs. Returns false if some state of the last run remains, such as the connections of a client.</summary>
+    /// <summary>
+    /// Resets the fields to their initial state; call it between runs. Returns false if some state of the last run remains, such as the
+    /// connections of a client.
+    /// </summary>
     public bool TryRestore()
     {
         Fields.Restore(static _ => false);

@@ -4,7 +4,10 @@ using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Runs;
 
-/// <summary>Runs the seeds of one scenario in workers. It shrinks the first failure, and checks that a fresh process repeats it.</summary>
+/// <summary>
+/// Runs one scenario with many seeds, in child processes (workers). It shrinks the first failure, and checks that a fresh process repeats
+/// it.
+/// </summary>
 internal sealed class ClusterCampaign : IDisposable
 {
     /// <summary>The number of thread schedules with which a shrunk scenario is tried, to see whether it still fails.</summary>
@@ -19,7 +22,9 @@ internal sealed class ClusterCampaign : IDisposable
 
     /// <param name="scenario">What each run does.</param>
     /// <param name="options">The seeds and limits.</param>
-    /// <param name="replacements">Assemblies that take the place of those with their names, such as mutants.</param>
+    /// <param name="replacements">
+    /// The paths of assemblies that replace those with the same names, such as builds with a deliberate bug for mutation testing.
+    /// </param>
     /// <param name="cancellation">Ends the wait for a run.</param>
     public ClusterCampaign(
         Func<SimulatedCluster, Task> scenario,
@@ -45,8 +50,8 @@ internal sealed class ClusterCampaign : IDisposable
     }
 
     /// <summary>
-    /// Whether the scenario is a user's: its static fields are reset for each run, and faults must reach its hosts. Wetware's own fuzzers
-    /// keep their counters in static fields, and judge their coverage themselves.
+    /// Whether the scenario is a user's: its static fields are reset for each run, and the test fails if the program of a host always ends
+    /// before any fault begins. Wetware's own fuzzers keep their counters in static fields, and judge their coverage themselves.
     /// </summary>
     public bool IsOfUser { get; init; }
 

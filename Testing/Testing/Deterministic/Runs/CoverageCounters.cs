@@ -11,7 +11,7 @@ namespace Wetware.Testing.Deterministic.Runs;
 /// </summary>
 internal static class CoverageCounters
 {
-    /// <param name="folder">The assemblies of the application.</param>
+    /// <param name="folder">The folder with the assemblies of the application.</param>
     public static void Open(string folder)
     {
         foreach (var path in Directory.GetFiles(folder, "*.dll"))

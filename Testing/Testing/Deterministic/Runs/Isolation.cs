@@ -97,12 +97,16 @@ internal static class Isolation
         public void OnCompleted() { }
     }
 
-    /// <summary>Puts what programs print into the merged log.</summary>
+    /// <summary>Puts the console output of simulated programs into the run's merged log of all hosts.</summary>
     private sealed class ConsoleLog : TextWriter
     {
         private readonly StringBuilder _line = new();
 
-        /// <summary>Whether the last heading of the console logger, such as <c>info: Shop.Orders[0]</c>, is of the user's code or an error.</summary>
+        /// <summary>
+        /// Whether the current message counts as the application's own. A message of the console logger does if its heading, such as
+        /// <c>info: Shop.Orders[0]</c>, names a category of the user's code or an error level. Output that does not come from that logger
+        /// always does.
+        /// </summary>
         private bool _isOfApplication;
 
         public override Encoding Encoding => Encoding.UTF8;

@@ -4,11 +4,13 @@ namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>
 /// Pins the calling thread, and those that it starts, to its current processor. Simulated threads run one at a time anyway, and waking one
-/// on another processor costs more than most simulation steps. If the system refuses, runs are only slower.
+/// on another processor costs more than most simulation steps. If the operating system refuses the pinning, runs are only slower.
 /// </summary>
 internal sealed partial class OneProcessor : IDisposable
 {
-    /// <summary>SCHED_BATCH: a thread that is woken does not preempt the one that is about to wait.</summary>
+    /// <summary>
+    /// SCHED_BATCH: under this policy, a woken thread does not preempt the thread that woke it, which is about to wait anyway.
+    /// </summary>
     private const int Batch = 3;
     private const int MaskBytes = 1_024;
 

@@ -1,10 +1,13 @@
 namespace Wetware.Testing.Deterministic.Runs;
 
-/// <summary>What the parent asks of a worker, as one line of JSON.</summary>
+/// <summary>
+/// A request from the test's process (the parent) to a worker (the child process that runs simulations) to execute one run. It is sent as
+/// one line of JSON.
+/// </summary>
 /// <param name="Type">The type that declares the scenario, with its assembly.</param>
-/// <param name="Method">Its name.</param>
+/// <param name="Method">The name of the scenario's method.</param>
 /// <param name="Options">The options, without callbacks.</param>
-/// <param name="Plan">The run.</param>
+/// <param name="Plan">The run's seed, and which of its generated calls and faults it uses.</param>
 internal sealed record RunRequest(string Type, string Method, ClusterSimulatorOptions Options, RunPlan Plan)
 {
     /// <summary>The base directory of the parent process, so that the scenario finds the files beside its assembly.</summary>

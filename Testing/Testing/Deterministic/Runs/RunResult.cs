@@ -2,7 +2,7 @@ using Wetware.Testing.Deterministic.Scenarios;
 
 namespace Wetware.Testing.Deterministic.Runs;
 
-/// <summary>The answer of a worker.</summary>
+/// <summary>The result of one run, which a worker (the child process that runs simulations) sends to the test's process.</summary>
 /// <param name="Run">The run's schedule hash and length.</param>
 /// <param name="Problem">The kind of failure; null if the run has passed.</param>
 internal sealed record RunResult(ClusterRun Run, SimulationProblem? Problem)

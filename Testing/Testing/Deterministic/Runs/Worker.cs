@@ -15,8 +15,8 @@ using Wetware.Testing.Deterministic.Scenarios;
 namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>
-/// The child process. It executes many runs, because compiling the code costs more than running it. Each run leaves its threads parked, so
-/// the process is replaced when they have become too many.
+/// The child process that runs simulations. It executes many runs, because JIT-compiling the code costs more than running it. Each run
+/// leaves its threads blocked for ever, so the process is replaced when it has too many threads, or uses too much memory.
 /// </summary>
 internal static class Worker
 {
@@ -113,7 +113,8 @@ internal static class Worker
                     Refusals = kernel.Network.Refusals.Describe(listsClosedPorts: failure is HangException),
                 };
 
-        // A preempted thread may hold a static lock for ever, so the worker cannot take another run.
+        // A thread that was stuck or preempted when the run ended never continues, and might hold a lock in a static field. The worker then
+        // cannot take another run.
         var isDirty = halt == Halt.Stuck || kernel.Network.Computers.Exists(static computer => computer.Process is { Preempted: > 0 });
         if (!isDirty)
         {

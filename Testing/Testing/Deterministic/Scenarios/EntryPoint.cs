@@ -39,9 +39,11 @@ internal sealed class EntryPoint
         Kernel.Current.Call(() => RuntimeSwitches.Apply(RuntimeSwitches.Of(application)));
     }
 
-    /// <param name="host">Where it runs.</param>
-    /// <param name="place">Sets the address and the peers of its node; null if it is no member of the cluster.</param>
-    /// <param name="stop">Stands for SIGTERM.</param>
+    /// <param name="host">The simulated host on which the application runs.</param>
+    /// <param name="place">
+    /// Sets the address and the peers in the options of the application's node; null if the application is no member of the cluster.
+    /// </param>
+    /// <param name="stop">Its cancellation stops the application, as SIGTERM would.</param>
     public async Task RunAsync(SimulatedHost host, Func<WetwareOptions, WetwareOptions>? place, CancellationToken stop)
     {
         var process = OsProcess.Current;
@@ -121,7 +123,7 @@ internal sealed class EntryPoint
         }
     }
 
-    /// <summary>The folder of the project, which has the web root; null if its sources are not here.</summary>
+    /// <summary>The folder of the application's project, which has the web root; null if its sources are not on the real host.</summary>
     private static string? FindProject(MethodInfo main)
     {
         using var module = ModuleDefinition.ReadModule(
@@ -143,7 +145,7 @@ internal sealed class EntryPoint
         return folder;
     }
 
-    /// <summary>Finds a source file by its path in the debug symbols; null if it is not here.</summary>
+    /// <summary>Finds a source file by its path in the debug symbols; null if the real host does not have it.</summary>
     /// <remarks>
     /// A build with <c>ContinuousIntegrationBuild</c> replaces the root of the repository by "/_/", as in "/_/src/Shop/Program.cs". That
     /// root is one of the folders above the test's output folder.

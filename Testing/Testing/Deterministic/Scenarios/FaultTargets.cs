@@ -61,7 +61,8 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         leases.OnTaken = null;
 
-        // Wait from 0 to 1 s, because the work may be short or long. The fault hits whoever holds the lock by then.
+        // Wait from 0 to 1 s, because the work that the holder does under the lease may be short or long. The fault hits the latest holder
+        // of that class of lease at the end of the wait.
         await Task.Delay((int)Math.Pow(1_000, step.Detail / 99.0) - 1).ConfigureAwait(false);
         var holder = HostOf(leases.LatestLike(example));
 

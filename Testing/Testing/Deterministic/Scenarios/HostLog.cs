@@ -4,7 +4,7 @@ using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Testing.Deterministic.Scenarios;
 
-/// <summary>Writes the messages of one host into the merged log.</summary>
+/// <summary>Writes the log messages of one simulated host into the run's merged log of all hosts.</summary>
 internal sealed class HostLog(Kernel kernel, string host, LogLevel least, bool isOfApplication = false)
     : ILoggerFactory,
         ILoggerProvider,

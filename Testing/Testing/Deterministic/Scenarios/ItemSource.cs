@@ -11,7 +11,7 @@ namespace Wetware.Testing.Deterministic.Scenarios;
 /// to them by ids.
 /// </summary>
 /// <param name="seed">Decides the lists.</param>
-/// <param name="kept">The items to use; null for all.</param>
+/// <param name="kept">The ids of the items to use; null for all.</param>
 internal sealed class ItemSource(ulong seed, string[]? kept)
 {
     private const int Size = 50;

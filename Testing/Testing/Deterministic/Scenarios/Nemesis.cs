@@ -2,7 +2,10 @@ using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Testing.Deterministic.Scenarios;
 
-/// <summary>Generates faults and operator steps, applies each at its time, and undoes it.</summary>
+/// <summary>
+/// Generates faults and operator steps (such as a rolling restart), and applies each at its time. It undoes each fault when that fault's
+/// duration is over.
+/// </summary>
 internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, Kernel kernel, TimeSpan timeLimit)
 {
     private const int SecondsPerFault = 3;
@@ -65,8 +68,9 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
             {
                 await (step.IsMild ? Task.CompletedTask : handover).ConfigureAwait(false);
 
-                // At most one fault of a plan outlasts a lease, because the run must wait for its end. A mild fault is not
-                // stretched if the plan has operator steps, which may overlap it and rely on its being short.
+                // At most one fault of a plan outlasts a lease, because the run must wait for its end. A mild fault (one during which a
+                // stopping node can still transfer its votes) is not stretched if the plan has operator steps, which may overlap it and
+                // rely on its being short.
                 var mayOutlast = !hasOutlasted && step.MayOutlastLease && (!step.IsMild || plan.All(static other => other.IsFault));
                 var lease = mayOutlast ? _targets.ChooseLease(step, CanOutlast) : null;
                 hasOutlasted |= lease is not null;
@@ -146,7 +150,7 @@ internal sealed class Nemesis(SimulatedCluster cluster, Deployment deployment, K
     private void Note(PlannedStep step, SimulatedHost host) =>
         Injected.Add(new(host.Name, step.Kind, kernel.Now, TimeSpan.FromMilliseconds(step.Milliseconds)));
 
-    /// <summary>Returns what undoes the fault.</summary>
+    /// <summary>Applies a fault to a host, and returns the action that undoes it.</summary>
     private Action Apply(PlannedStep step, SimulatedHost host)
     {
         var running = cluster.Hosts.Where(other => other != host && other.IsRunning).ToList();

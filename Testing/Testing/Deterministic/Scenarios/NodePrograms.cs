@@ -5,7 +5,9 @@ using Wetware.Host;
 
 namespace Wetware.Testing.Deterministic.Scenarios;
 
-/// <summary>The <c>Main</c> of a host with a node.</summary>
+/// <summary>
+/// The programs that a simulated host with a node runs as its <c>Main</c>: a plain node, or an application that embeds one.
+/// </summary>
 internal static class NodePrograms
 {
     public static async Task RunNodeAsync(

@@ -7,9 +7,13 @@ namespace Wetware.Testing.Deterministic.Scenarios;
 /// <param name="AtMilliseconds">Its start, in milliseconds since the injection of faults began.</param>
 /// <param name="Name">A <see cref="SimulatedFaults"/>, or the name of a scenario's own step.</param>
 /// <param name="Kind">None for a scenario's own step.</param>
-/// <param name="Target">Picks the node; 0 is the leader.</param>
-/// <param name="Milliseconds">Its length.</param>
-/// <param name="Detail">From 0 to 99. It picks a direction or a strength.</param>
+/// <param name="Target">
+/// Picks the host that a fault hits, modulo the number of candidates. 0 means the leader, unless <c>HitsOther</c> is set.
+/// </param>
+/// <param name="Milliseconds">How long the fault lasts.</param>
+/// <param name="Detail">
+/// From 0 to 99. It picks the variant of the step, such as the direction of a partition or the size of a delay.
+/// </param>
 internal sealed record PlannedStep(int AtMilliseconds, string Name, SimulatedFaults Kind, int Target, int Milliseconds, int Detail)
 {
     private const int ShortMilliseconds = 600;
