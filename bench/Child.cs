@@ -15,15 +15,19 @@ internal sealed class Child : IDisposable
     public Child(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
         : this(With(environment, new ProcessStartInfo(program, arguments) { RedirectStandardError = true, UseShellExecute = false }))
     {
-        // The output must be read, because the program waits when the pipe is full. Indented lines are stack frames.
+        // Standard error must be read, because the program waits when the pipe is full. Only its last line is kept, ignoring empty lines
+        // and indented ones, which are stack frames.
         _process.ErrorDataReceived += (_, line) => _lastError = line.Data is null or [] or [' ' or '\t', ..] ? _lastError : line.Data;
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>Starts this program again. It must end when its standard input ends, so that it does not outlive this process.</summary>
+    /// <summary>
+    /// Starts another instance of this program. The child must exit when its standard input ends, so that it does not outlive this process.
+    /// </summary>
     /// <param name="arguments">The arguments after the program's name.</param>
     /// <param name="isOneOfMany">
-    /// Whether dozens of these processes share a few processors. Then idle threads do not spin, and code is compiled only once.
+    /// Whether dozens of these processes share a few processors. If so, the child's idle threads do not spin, and the JIT's profile-guided
+    /// optimisation is off.
     /// </param>
     public Child(IEnumerable<string> arguments, bool isOneOfMany = false)
         : this(Again(arguments, isOneOfMany)) { }
@@ -89,7 +93,7 @@ internal sealed class Child : IDisposable
         }
     }
 
-    /// <summary>The most memory that the process had until the last read of <see cref="Usage"/>.</summary>
+    /// <summary>The peak resident memory of the process, as of the last read of <see cref="Usage"/>.</summary>
     public long PeakResidentBytes => _process.PeakWorkingSet64;
 
     /// <summary>The bytes that the process has written to storage, as Linux counts them; null on other systems.</summary>

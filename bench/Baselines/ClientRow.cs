@@ -3,7 +3,7 @@ using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Baselines;
 
-/// <summary>Clients in this process load three processes of <c>ww start</c>.</summary>
+/// <summary>A benchmark in which clients in this process send a load to three <c>ww start</c> processes.</summary>
 internal sealed record ClientRow(string Id, Load Load) : Row(Id, Load.Name)
 {
     public override async Task<Comparison.Cell> PrepareAsync(Site site, CancellationToken stop) =>

@@ -3,7 +3,10 @@ using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Baselines;
 
-/// <summary>A <see cref="PublishingHost"/> is one of the three nodes. The CPU time of its callers counts as server time.</summary>
+/// <summary>
+/// A benchmark in which one of the three nodes is embedded in the application that publishes, a <see cref="PublishingHost"/>. The callers
+/// run in that process, so their CPU time counts as server time.
+/// </summary>
 internal sealed record EmbeddedRow(string Id, HostedLoad Load) : Row(Id, Load.Name)
 {
     public override async Task<Comparison.Cell> PrepareAsync(Site site, CancellationToken stop)

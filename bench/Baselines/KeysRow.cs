@@ -4,7 +4,9 @@ using Wetware.Bench.Measurements;
 
 namespace Wetware.Bench.Baselines;
 
-/// <summary>The load of <see cref="KeysBench"/>. A round starts new nodes, and lasts until they have a number of keys.</summary>
+/// <summary>
+/// Puts new random keys, as <see cref="KeysBench"/> does. A round starts new nodes, and lasts until they store <c>Keys</c> keys.
+/// </summary>
 internal sealed record KeysRow(string Id, int Keys) : Row(Id, $"random puts, up to {Keys:N0} keys")
 {
     private const int ValueBytes = 256;

@@ -6,7 +6,9 @@ using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Baselines;
 
-/// <summary>Where a row runs: the nodes of one build, with idle messages in a queue that the row does not use.</summary>
+/// <summary>
+/// The nodes of one build, on which a benchmark runs. They hold a backlog: idle messages in a queue that the benchmark does not use.
+/// </summary>
 internal sealed class Site(WwBuild build, int backlog) : IAsyncDisposable
 {
     private const string Queue = "idle";
@@ -30,7 +32,9 @@ internal sealed class Site(WwBuild build, int backlog) : IAsyncDisposable
     public string Describe(string load) => Describe(load, backlog);
 
     /// <summary>Starts three nodes in place of any earlier ones, and publishes the backlog.</summary>
-    /// <param name="founder">See <see cref="WwBroker.Founder"/>.</param>
+    /// <param name="founder">
+    /// Starts the first node on a given data folder; null to use <c>ww start</c>. See <see cref="WwBroker.Founder"/>.
+    /// </param>
     /// <param name="stop">Ends the attempt.</param>
     public async Task<WwBroker> StartAsync(Func<string, Child>? founder, CancellationToken stop)
     {
@@ -45,7 +49,10 @@ internal sealed class Site(WwBuild build, int backlog) : IAsyncDisposable
         return _nodes;
     }
 
-    /// <summary>Kills a follower. Returns the time from its new start until it is ready, and a client of it has counted the backlog.</summary>
+    /// <summary>
+    /// Kills and restarts a follower. Returns the time from the restart until the follower is ready and a client has counted the backlog
+    /// through it.
+    /// </summary>
     public async Task<TimeSpan> RestartAsync(CancellationToken stop)
     {
         var nodes = _nodes ?? throw new InvalidOperationException("the site has no nodes");

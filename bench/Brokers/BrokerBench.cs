@@ -7,7 +7,7 @@ namespace Wetware.Bench.Brokers;
 
 /// <summary>
 /// Compares three nodes (<c>ww start</c>, default options, TLS) with three servers of other systems, and with <c>Floor</c>, a minimal
-/// replicated write that shows the best result possible on this machine.
+/// replicated write that shows the best result possible on this host.
 /// </summary>
 internal static class BrokerBench
 {
@@ -121,7 +121,10 @@ internal static class BrokerBench
         );
     }
 
-    /// <summary>What must stay the same when a run continues. A rival's version is left out, because each version has its own column.</summary>
+    /// <summary>
+    /// Describes what must stay the same when a run continues from a checkpoint file. A rival's version is left out, because each version
+    /// has its own column.
+    /// </summary>
     private static string Conditions(ParseResult parsed, BrokerKind[] kinds, WwBuild[] builds)
     {
         var run = AreaProcess.Begin(string.Join(' ', parsed.Tokens));

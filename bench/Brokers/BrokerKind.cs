@@ -2,10 +2,10 @@ using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>A system that the benchmarks can start. Its name is that of the command line.</summary>
+/// <summary>A system that the benchmarks can start. <c>Name</c> selects it on the command line.</summary>
 internal sealed record BrokerKind(string Name, bool IsInstalled, Features Features, BrokerKind.Starter StartAsync)
 {
-    /// <summary>Starts three servers without data, configured for messages of a size.</summary>
+    /// <summary>Starts three servers without data, configured for messages of <c>messageBytes</c> bytes.</summary>
     public delegate Task<IBroker> Starter(TemporaryFolder folder, int messageBytes, CancellationToken stop);
 
     /// <summary>The other systems. The first installed one is the rival of <c>bench quick</c>.</summary>

@@ -20,7 +20,9 @@ internal sealed class Consumers : IAsyncDisposable
     }
 
     /// <summary>Waits until the consumers have acked exactly <c>count</c> messages. Returns at once if there are no consumers.</summary>
-    /// <exception cref="InvalidDataException">They have got another number of messages.</exception>
+    /// <exception cref="InvalidDataException">
+    /// They have acked more than <c>count</c> messages, or have stopped short of it for 40 s.
+    /// </exception>
     public async Task AwaitAsync(long count, CancellationToken stop)
     {
         var quiet = Stopwatch.StartNew();

@@ -3,11 +3,11 @@ using Wetware.Bench.Measurements;
 namespace Wetware.Bench.Brokers;
 
 /// <summary>
-/// Adds to each round the resources that the servers and this process have used since the previous round, so that work between two rounds
-/// is counted too.
+/// Adds to each round the resources that the servers and this process have used since the previous call of <c>Charge</c>, or else since the
+/// meter was created. So a meter that is kept for several rounds also counts the work between them.
 /// </summary>
-/// <param name="servers">The processes.</param>
-/// <param name="loopTimes">The first result of <see cref="IBroker.ReadLoopTimesAsync"/>.</param>
+/// <param name="servers">The server processes.</param>
+/// <param name="loopTimes">The busy seconds of each server's Raft loop at the start, from <see cref="IBroker.ReadLoopTimesAsync"/>.</param>
 internal sealed class CostMeter(IReadOnlyList<Child> servers, double[] loopTimes)
 {
     private Totals _last = Read(servers, loopTimes);

@@ -6,7 +6,10 @@ using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>Three servers of etcd without TLS, with a quota that long rounds do not reach. A message is a new key.</summary>
+/// <summary>
+/// Three servers of etcd without TLS, with a storage quota that even long rounds do not reach. Each published message is stored as a new
+/// key.
+/// </summary>
 internal sealed class EtcdBroker : IBroker
 {
     private const int Nodes = 3;

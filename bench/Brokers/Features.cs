@@ -12,6 +12,6 @@ internal enum Features
     /// <summary>Its clients implement <see cref="IConsumer"/>.</summary>
     Leases = 2,
 
-    /// <summary>It names its leader, and replaces a dead one.</summary>
+    /// <summary>The system reports which server is its leader, and elects a new one if that server dies.</summary>
     Failover = 4,
 }

@@ -6,9 +6,10 @@ using Wetware.Bench.Start;
 namespace Wetware.Bench.Brokers;
 
 /// <summary>
-/// The least work that a replicated write takes on this machine: three <see cref="FloorServer"/> processes, which get all messages that a
-/// load has in flight as one batch. For the plain floor, one thread sends it and waits for the answer. The secure floor adds what no real
-/// system can leave out: TLS, a checksum for each message, and a <see cref="FloorClient"/> with an awaiting caller for each.
+/// The least work that a replicated write takes on this host, as a baseline for real systems: three <see cref="FloorServer"/> processes,
+/// which get all messages that a load has in flight as one batch. For the plain floor, one thread sends the batch and waits for the answer.
+/// The secure floor adds what no real system can leave out: TLS, a checksum for each message, and a <see cref="FloorClient"/> with an
+/// awaiting caller for each message.
 /// </summary>
 internal sealed class Floor(Load load, bool isSecure) : IAsyncDisposable
 {

@@ -5,8 +5,10 @@ using Wetware.Core;
 namespace Wetware.Bench.Brokers;
 
 /// <summary>
-/// The client of the secure floor. Each caller copies its message and a checksum into the next batch, and awaits the answer. That resumes
-/// all callers of the batch on one thread of the pool, which then sends the next one. A batch always has a place for each caller.
+/// The client of the secure floor, a minimal replicated write with TLS and checksums that serves as a baseline. Each caller copies its
+/// message and a checksum into the next batch, and awaits the answer. The answer resumes all callers of the batch on one thread-pool
+/// thread, which then sends the next batch. A batch always has one record for each caller, and is sent whole even if only some callers have
+/// written theirs.
 /// </summary>
 internal sealed class FloorClient : IThreadPoolWorkItem
 {
@@ -20,7 +22,7 @@ internal sealed class FloorClient : IThreadPoolWorkItem
     private long _batches;
     private bool _isBusy;
 
-    /// <summary>It works until its connection ends.</summary>
+    /// <summary>Starts a thread that receives answers until the connection to the leader ends.</summary>
     public FloorClient(FloorLink leader, int callers, int messageBytes)
     {
         _leader = leader;
@@ -40,7 +42,7 @@ internal sealed class FloorClient : IThreadPoolWorkItem
     /// <summary>The size of a record in bytes: a CRC-32C followed by the message.</summary>
     public static int RecordBytes(int messageBytes) => sizeof(uint) + messageBytes;
 
-    /// <exception cref="InvalidDataException">A message does not have its checksum.</exception>
+    /// <exception cref="InvalidDataException">A message does not match its checksum.</exception>
     public static void Verify(ReadOnlySpan<byte> batch, int messageBytes)
     {
         for (; !batch.IsEmpty; batch = batch[RecordBytes(messageBytes)..])

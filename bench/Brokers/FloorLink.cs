@@ -9,8 +9,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Wetware.Bench.Brokers;
 
 /// <summary>
-/// A connection of a floor on loopback, plain or with TLS 1.3. Batches go one way, and the number of stored batches the other. Its socket
-/// is never used asynchronously, so it blocks in the kernel and no other thread takes part. One thread can send while another receives.
+/// A loopback connection, plain or with TLS 1.3, between two processes of a floor: a minimal replicated write that serves as a baseline.
+/// Batches go one way, and the number of stored batches the other. Its socket is never used asynchronously, so it blocks in the kernel and
+/// no other thread takes part. One thread can send while another receives.
 /// </summary>
 internal sealed class FloorLink : IDisposable
 {
@@ -82,7 +83,10 @@ internal sealed class FloorLink : IDisposable
         Send(bytes);
     }
 
-    /// <summary>Takes all counts that have arrived, so that none waits inside TLS where a poll of the socket misses it. Returns the last.</summary>
+    /// <summary>
+    /// Waits for the other side's number of stored batches, and returns the latest one. It reads all counts that have arrived, because a
+    /// poll of the socket would miss one that stayed in the buffer of the TLS stream.
+    /// </summary>
     public long ReceiveCount()
     {
         var bytes = _stream.ReadAtLeast(_counts, sizeof(long));

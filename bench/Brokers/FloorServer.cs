@@ -6,8 +6,10 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Bench.Brokers;
 
 /// <summary>
-/// One thread that receives a batch, passes it to its followers, and writes it durably into a ring file. Once a follower has it too, it
-/// answers with its number of batches. In the secure floor, it verifies each message before the write. It prints its address, and ends with its connection.
+/// One of the three servers of a floor, a minimal replicated write that serves as a baseline. Its one thread receives a batch, passes it to
+/// its followers, and writes it durably into a ring file. It answers with the number of batches that it has stored; the leader first waits
+/// until one follower has stored the batch too. In the secure floor, it verifies the checksum of each message before the write. It prints
+/// its address at the start, and exits when its incoming connection ends.
 /// </summary>
 internal static class FloorServer
 {

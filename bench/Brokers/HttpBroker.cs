@@ -2,9 +2,9 @@ namespace Wetware.Bench.Brokers;
 
 /// <summary>Publishes to a running system over HTTP/1.1.</summary>
 /// <param name="name">The name in the table.</param>
-/// <param name="system">Its servers, which the caller owns.</param>
-/// <param name="native">Counts and removes its messages.</param>
-/// <param name="urls">Its HTTP ports.</param>
+/// <param name="system">The running system, which the caller disposes.</param>
+/// <param name="native">A client with the system's own protocol, which counts and removes the messages.</param>
+/// <param name="urls">The base URL of each server's HTTP API.</param>
 /// <param name="request">Makes the request for a payload.</param>
 internal sealed class HttpBroker(
     string name,

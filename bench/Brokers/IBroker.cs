@@ -1,6 +1,6 @@
 namespace Wetware.Bench.Brokers;
 
-/// <summary>Three servers of a system on this machine, which replicate messages.</summary>
+/// <summary>Three servers of a system on this host, which replicate messages.</summary>
 internal interface IBroker : IAsyncDisposable
 {
     /// <summary>The name and version in the table.</summary>
@@ -11,7 +11,9 @@ internal interface IBroker : IAsyncDisposable
     /// <summary>The busy time of each server's Raft loop so far, in seconds; empty if they do not report it.</summary>
     Task<double[]> ReadLoopTimesAsync(CancellationToken stop) => Task.FromResult<double[]>([]);
 
-    /// <summary>Asks which server leads. Later clients are numbered from it. Needs <see cref="Features.Failover"/>.</summary>
+    /// <summary>
+    /// Finds the server that leads. From then on, client number 0 connects to that server. Needs <see cref="Features.Failover"/>.
+    /// </summary>
     Task<Child> FindLeaderAsync(CancellationToken stop) => throw new NotSupportedException($"{Name} does not name its leader");
 
     /// <summary>Connects a client. Clients are spread over the servers, the leader first.</summary>

@@ -11,7 +11,7 @@ internal static class IdleConsumers
 
     private const int Messages = 3_000;
 
-    /// <summary>Each consumer renews its wait at least once in this time.</summary>
+    /// <summary>How long the idle cost is measured. Each consumer renews its wait for a message at least once in this time.</summary>
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(60);
 
     public static async Task RunAsync(WwBroker broker, CancellationToken cancellationToken)

@@ -114,7 +114,10 @@ internal sealed class LatencyBench(Schedule schedule)
         );
     }
 
-    /// <summary>In a saturated round, the latency grows with the length of the round, so it is not reported.</summary>
+    /// <summary>
+    /// A round is saturated if the system could not keep up with the offered rate. Its latency then grows with the length of the round, so
+    /// it is not reported.
+    /// </summary>
     private static string Latency(OpenLoop.Result[] results, Func<Percentiles, double> figure) =>
         results.Count(static result => result.IsSaturated) switch
         {

@@ -6,9 +6,9 @@ namespace Wetware.Bench.Brokers;
 
 /// <summary>A number of clients, each with operations in flight.</summary>
 /// <param name="Clients">The number of connections.</param>
-/// <param name="InFlight">The callers of each.</param>
-/// <param name="Bytes">The size of a message or value.</param>
-/// <param name="Operation">What they do.</param>
+/// <param name="InFlight">The number of concurrent callers on each connection.</param>
+/// <param name="Bytes">The size of a message or value in bytes.</param>
+/// <param name="Operation">What the callers do.</param>
 /// <param name="ReadPercent">For keys: how many of a hundred calls read.</param>
 internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Operation = Operation.Publish, int ReadPercent = 0)
 {
@@ -39,8 +39,10 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Oper
             _ => Features.None,
         };
 
-    /// <summary>Checks the number of stored messages. It waits for that number, because RabbitMQ's can be some seconds old.</summary>
-    /// <exception cref="InvalidDataException">The system has more or fewer.</exception>
+    /// <summary>
+    /// Checks the number of stored messages. It retries until the count is right, because RabbitMQ's count can be some seconds old.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The system still has more or fewer messages than expected when the retries end.</exception>
     public static Task CheckAsync(IBroker broker, IPublisher client, long expected, CancellationToken stop) =>
         Servers.UntilAsync(
             async () =>

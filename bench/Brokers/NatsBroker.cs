@@ -17,7 +17,10 @@ internal sealed class NatsBroker : IBroker
     /// <summary>Earlier releases accept <c>sync_interval: always</c>, but do not apply it to the Raft log.</summary>
     private static readonly Version s_syncsRaftLog = new(2, 10, 23);
 
-    /// <summary>How long new servers may take to accept the stream. The last start waits longer, for a slow machine.</summary>
+    /// <summary>
+    /// How long new servers may take to accept the stream. After that, they are replaced. The last attempt ignores this limit, in case the
+    /// host is slow.
+    /// </summary>
     private static readonly TimeSpan s_formingTimeMax = TimeSpan.FromSeconds(15);
 
     private readonly Servers _servers = new();
@@ -112,7 +115,7 @@ internal sealed class NatsBroker : IBroker
 
     private static Version Parse(string version) => Version.Parse(version.Split('-')[0]);
 
-    /// <summary>Returns null if it gives up on these servers.</summary>
+    /// <summary>Returns null if <c>mayGiveUp</c> is set and the servers have not accepted the stream in time.</summary>
     private async Task<StreamInfo?> TryCreateStreamAsync(bool mayGiveUp, CancellationToken stop)
     {
         await using var connection = new NatsConnection(new NatsOpts { Url = Url(0) });

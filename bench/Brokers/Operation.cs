@@ -14,9 +14,11 @@ internal enum Operation
     /// <inheritdoc cref="IRequestClient.OpenAndPublishAsync"/>
     OpenAndPublish,
 
-    /// <summary>The callers publish, while the same number of other clients lease and ack. A round ends with the last ack.</summary>
+    /// <summary>
+    /// The callers publish, while further clients lease and ack, one for each publishing client. A round ends with the last ack.
+    /// </summary>
     EndToEnd,
 
-    /// <summary>Each puts and gets a key of its own, at a follower.</summary>
+    /// <summary>Each caller puts and gets a key of its own, through a connection to a follower.</summary>
     Keys,
 }

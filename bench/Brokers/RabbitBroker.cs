@@ -66,7 +66,10 @@ internal sealed class RabbitBroker : IBroker
         }
     }
 
-    /// <summary>The server on the PATH, or the program behind Debian's wrapper, which would change the user; or null.</summary>
+    /// <summary>
+    /// The path of <c>rabbitmq-server</c>; null if it is not installed. Debian's wrapper script would switch to another user, so the
+    /// program behind that script is used instead.
+    /// </summary>
     public static string? Program =>
         Servers.Find("rabbitmq-server") is { } found and not ("/usr/sbin/rabbitmq-server" or "/sbin/rabbitmq-server") ? found
         : Directory.Exists(DebianFolder) ? Directory.GetFiles(DebianFolder, "rabbitmq-server", SearchOption.AllDirectories)[0]
@@ -76,7 +79,7 @@ internal sealed class RabbitBroker : IBroker
 
     public Servers Servers => _servers;
 
-    /// <summary>The server that has declared the queue, and so leads it.</summary>
+    /// <summary>The address of the server on which the queue was declared, and which therefore leads it.</summary>
     public string LeaderAddress => $"amqp://127.0.0.1:{_ports[0]}";
 
     public static async Task<IBroker> StartAsync(TemporaryFolder folder, int messageBytes, CancellationToken cancellationToken)

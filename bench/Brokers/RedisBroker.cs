@@ -19,7 +19,7 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
 
     public Servers Servers => _servers;
 
-    /// <summary>Packages of Valkey also install it under the name of Redis, as a link. That does not count as Redis.</summary>
+    /// <summary>Valkey's packages also install <c>redis-server</c> as a link to Valkey. That link does not count as Redis.</summary>
     public static bool IsInstalled(string program) =>
         Servers.Find(program) is { } path && (program == Valkey || File.ResolveLinkTarget(path, returnFinalTarget: true)?.Name != Valkey);
 
@@ -141,7 +141,10 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
 
         public ValueTask DisposeAsync() => connection.DisposeAsync();
 
-        /// <summary>A wait blocks its connection, and covers all earlier writes. So concurrent callers share one. Needs the lock.</summary>
+        /// <summary>
+        /// A WAIT command blocks its connection, and covers all earlier writes. So concurrent callers share one. The caller must hold
+        /// <c>_gate</c>.
+        /// </summary>
         private Task ShareWaitAsync()
         {
             if (_isSent)

@@ -3,7 +3,7 @@ using Wetware.Fuzz.Processes;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>The server processes of a system. They are killed at the end.</summary>
+/// <summary>The server processes of a system. Disposing this object kills them.</summary>
 internal sealed class Servers : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
@@ -79,8 +79,10 @@ internal sealed class Servers : IDisposable
         }
     }
 
-    /// <summary>Repeats an attempt until the servers answer it. If they never do, it kills them.</summary>
-    /// <exception cref="InvalidOperationException">They have not answered. The message has the last errors of those that have exited.</exception>
+    /// <summary>Repeats an attempt until the servers answer it. If they do not within two minutes, it kills them.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// They have not answered. The message has the last errors of those that have exited.
+    /// </exception>
     public async Task<T> ReadyAsync<T>(Func<Task<T>> attempt, CancellationToken cancellationToken)
     {
         try

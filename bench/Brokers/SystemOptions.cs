@@ -13,9 +13,9 @@ internal sealed class SystemOptions
     };
     private readonly BrokerKind[] _rivals;
 
-    /// <param name="command">Gets the arguments.</param>
-    /// <param name="needs">What a system must have.</param>
-    /// <param name="others">Further names, which the command asks for with <see cref="Has"/>.</param>
+    /// <param name="command">The command to which the arguments are added.</param>
+    /// <param name="needs">The features without which a rival system cannot be chosen.</param>
+    /// <param name="others">Further names that the user may give. The command tests for them with <see cref="Has"/>.</param>
     public SystemOptions(Command command, Features needs, params string[] others)
     {
         _rivals = [.. BrokerKind.Rivals.Where(rival => rival.Features.HasFlag(needs))];

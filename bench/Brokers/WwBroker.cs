@@ -24,7 +24,7 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
 
     public List<string> Folders { get; } = [];
 
-    /// <summary>The HTTP ports of the nodes that have one.</summary>
+    /// <summary>The base URLs of the nodes that serve HTTP.</summary>
     public List<string> Urls { get; } = [];
 
     /// <summary>Whether each node has an HTTP port. With one, it collects all its metrics, which takes time.</summary>
@@ -33,16 +33,21 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
     /// <summary>Further options of <c>ww start</c>.</summary>
     public string[] Options { get; init; } = [];
 
-    /// <summary>Starts the first node on a data folder, in place of <c>ww start --json</c>. It must print the same line.</summary>
+    /// <summary>
+    /// Starts the first node on a data folder, in place of <c>ww start --json</c>; null to use that command. When ready, the process must
+    /// print a line of JSON with its addresses, as that command does.
+    /// </summary>
     public Func<string, Child>? Founder { get; init; }
 
-    /// <summary>The partitions of the queue for new clients, which publish to them in turn.</summary>
+    /// <summary>
+    /// The number of queue partitions for clients that connect afterwards. Such a client publishes to the partitions in turn.
+    /// </summary>
     public int Partitions { get; set; } = 1;
 
-    /// <summary>Whether new clients choose a partition at random for each message, as keys do.</summary>
+    /// <summary>Whether new clients choose a partition at random for each message, as partitioning by key would.</summary>
     public bool IsKeyed { get; set; }
 
-    /// <summary>The mean memory of a node.</summary>
+    /// <summary>The mean resident memory of a node.</summary>
     public long ResidentBytes => Servers.All.Sum(static node => node.Usage.ResidentBytes) / Nodes;
 
     /// <summary>Starts the nodes, and waits until all vote.</summary>
@@ -97,7 +102,9 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
         return number;
     }
 
-    /// <summary>Starts a killed node with its folder and its port, and waits until it is ready.</summary>
+    /// <summary>
+    /// Restarts a killed node, whose number is counted from the leader, with its former folder and port, and waits until it is ready.
+    /// </summary>
     public Task RestartAsync(int number, CancellationToken stop)
     {
         var i = (_leader + number) % Nodes;
@@ -116,7 +123,9 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
             select double.Parse(line.Split(' ')[1]),
         ];
 
-    /// <summary>Adds groups, and waits until their leaders are spread.</summary>
+    /// <summary>
+    /// Adds placement groups until there are <c>groups</c> in all, and waits until each group but the first is led by its preferred node.
+    /// </summary>
     public async Task GrowAsync(int groups, CancellationToken stop)
     {
         await using var client = await WetwareClient.ConnectAsync(_addresses, WetwareClientOptions.Default, stop);

@@ -51,7 +51,10 @@ internal sealed class WwBuild
     /// <summary>Returns this build with the libraries of its folder, even if this program has its own copy of them.</summary>
     public WwBuild Isolate() => _bench == typeof(WwBuild).Assembly ? new(Program, isIsolated: true) : this;
 
-    /// <summary>Returns a static method of this program, linked to the build's libraries. Its signature can name only the base library.</summary>
+    /// <summary>
+    /// Returns a static method of this program, linked to the build's libraries. The method's signature may use only types of the .NET base
+    /// library, because the build's load context has its own copies of this program's and Wetware's types.
+    /// </summary>
     public T Link<T>(T method)
         where T : Delegate => ((MethodInfo)_bench.ManifestModule.ResolveMethod(method.Method.MetadataToken)!).CreateDelegate<T>();
 

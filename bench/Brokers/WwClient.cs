@@ -3,7 +3,10 @@ using Wetware.Client;
 
 namespace Wetware.Bench.Brokers;
 
-/// <summary>A client of Wetware with default options. It links to a <see cref="WwBuild"/> from 0.3.3 on; batches need a later one.</summary>
+/// <summary>
+/// A client of Wetware with default options. It works with the libraries of any <see cref="WwBuild"/> of version 0.3.3 or later. Only
+/// batches need a version after 0.3.3.
+/// </summary>
 internal sealed class WwClient(WetwareClient client, string name, MessageQueue queue, PartitionedQueue? partitions, bool isKeyed)
     : IPublisher,
         IKeyClient,
@@ -71,7 +74,9 @@ internal sealed class WwClient(WetwareClient client, string name, MessageQueue q
 
     public ValueTask DisposeAsync() => client.DisposeAsync();
 
-    /// <summary>The application records its own spans, and not those of Wetware.</summary>
+    /// <summary>
+    /// Creates a source of request spans that are all recorded, like an application that records its own spans but not Wetware's.
+    /// </summary>
     public static ActivitySource RecordRequests()
     {
         var requests = new ActivitySource("bench");

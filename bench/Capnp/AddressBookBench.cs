@@ -9,12 +9,14 @@ namespace Wetware.Bench.Capnp;
 
 /// <summary>
 /// Encodes and decodes an address book with a thousand persons, on one thread: build, write, open and read, plain and packed. If g++ and
-/// libcapnp-dev are installed, the same in C++. Fails if a stage allocates in steady state or a sum is wrong. Times are the best of several
-/// batches.
+/// libcapnp-dev are installed, the same in C++. Fails if a stage allocates in steady state or the checksum of the fields read is wrong.
+/// Times are the best of several batches.
 /// </summary>
 internal static class AddressBookBench
 {
-    /// <summary>Many short batches: the best one is rarely interrupted, even on a busy machine.</summary>
+    /// <summary>
+    /// The runs of a stage in one timed batch. Batches are short and many, so the best one is rarely interrupted, even on a busy host.
+    /// </summary>
     private const int RoundsOfBatch = 5;
 
     public static Command Command() =>

@@ -2,13 +2,15 @@ using System.Diagnostics;
 
 namespace Wetware.Bench.Capnp;
 
-/// <summary>Builds programs against the C++ implementation. The script bench/Rpc/Cpp/build chooses its release, and prints which.</summary>
+/// <summary>
+/// Builds programs against the C++ implementation of Cap'n Proto. The script bench/Rpc/Cpp/build chooses its release, and prints which.
+/// </summary>
 internal static class Rival
 {
     private const string Script = "bench/Rpc/Cpp/build";
 
-    /// <summary>The path of the built program. Null, with a note, if it cannot be built.</summary>
-    /// <param name="source">Its path from the root of the sources.</param>
+    /// <summary>The path of the built program. If it cannot be built, prints a note and returns null.</summary>
+    /// <param name="source">The path of the C++ source file, relative to the root of the repository.</param>
     /// <param name="schemas">Names in the folder of schemas.</param>
     public static string? Build(string source, params string[] schemas)
     {

@@ -9,14 +9,14 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Checker;
 
 /// <summary>
-/// Measures the linearizability checkers: published register histories by search, a long queue history by the monitor, and a longer one by
-/// its certificate. Fails if a result is wrong.
+/// Measures the linearizability checkers: published register histories by search, a long queue history by the specialised checker for
+/// queues, and a longer register history by its certificate, which is the log index of each reply. Fails if a result is wrong.
 /// </summary>
 internal static class CheckerBench
 {
     private const int Clients = 16;
 
-    // The linearizable ones among the 52 published histories, according to their publishers.
+    // The numbers of the linearizable ones among the 52 published Jepsen histories of etcd, according to their publishers.
     private static readonly int[] s_linearizable = [2, 5, 7, 18, 25, 31, 38, 45, 48, 49, 51];
 
     public static Command Command()
@@ -111,7 +111,10 @@ internal static class CheckerBench
         return wrong == 0;
     }
 
-    /// <summary>A fault test's register. A write that times out takes effect or not, and the invalid history has one stale read.</summary>
+    /// <summary>
+    /// Checks a register history in which calls time out, as in a fault test. A write that times out may or may not take effect. Then it
+    /// checks the same history with one stale read, which must be rejected.
+    /// </summary>
     private static bool Timeouts(int operations)
     {
         const int Callers = 10;
@@ -229,7 +232,10 @@ internal static class CheckerBench
         return holds && Model.Queue<long>().Check(history).Verdict == Verdict.NotLinearizable;
     }
 
-    /// <summary>The whole test of a user's machine: generation, the cluster, the replays of its log, and the check of each history.</summary>
+    /// <summary>
+    /// Times a whole simulated test of a user's state machine: generating the scenarios, running the cluster, the replays of its log, and
+    /// the check of each history.
+    /// </summary>
     private static bool Simulator(int scenarios)
     {
         _ = LedgerScenario.Run(new() { Seed = 1, Scenarios = scenarios / 2 });
@@ -270,7 +276,10 @@ internal static class CheckerBench
         return holds && Certificate.FindFault(Model.Register<int>(), replies) is not null;
     }
 
-    /// <summary>Creates an operation that took effect at i, with some time before and after.</summary>
+    /// <summary>
+    /// Creates operation number <c>i</c>, which takes effect at time <c>8 * i</c>. It is invoked a random time before that, and returns a
+    /// random time after.
+    /// </summary>
     private static Operation<TCall, object?> At<TCall>(ref Prng random, int i, TCall call, object? output) =>
         new(i % Clients, call, output, (8L * i) - (long)random.Below(4 * Clients), (8L * i) + 1 + (long)random.Below(4 * Clients));
 

@@ -5,12 +5,17 @@ using Wetware.Linearizability;
 
 namespace Wetware.Bench.Checker;
 
-/// <summary>What one schedule of <c>Explore</c> costs, for correct counters of three kinds.</summary>
+/// <summary>
+/// What one schedule (one interleaving of threads) costs in the controlled scheduler, <c>Explore</c>, for correct counters of three kinds.
+/// </summary>
 internal static class ScheduleBench
 {
     public static string[] Kinds => ["a locked dictionary with a query", "a concurrent dictionary", "an async semaphore with a timeout"];
 
-    /// <summary>The mean time of a schedule, without that of rewriting the code. A false alarm throws.</summary>
+    /// <summary>
+    /// The mean time of a schedule, without the time that <c>Explore</c> first needs to instrument the code. Throws if <c>Explore</c>
+    /// reports a failure, because the counters are correct.
+    /// </summary>
     public static TimeSpan Measure(string kind, int programs)
     {
         Explore(kind, programs: 2);

@@ -24,7 +24,7 @@ internal static class SimulatorBench
             return;
         }
 
-        // This builds the private runtime, if it is not in the cache.
+        // This untimed run builds the simulator's patched copy of the .NET runtime, unless that copy is cached.
         await ClusterSimulator.RunAsync(static _ => Task.CompletedTask, new() { Runs = 1 }, stop);
         var watch = Stopwatch.StartNew();
         var ends = new List<double>();

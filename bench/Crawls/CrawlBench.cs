@@ -12,8 +12,8 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Crawls;
 
 /// <summary>
-/// One node crawls a generated site, in turns with rivals. Each is a new process, whose start is not timed. It must request each page once,
-/// and store its title and links, which it selects from the page's tree.
+/// One node crawls a generated site, taking turns with rival crawlers. Each crawl runs in a new process, whose start is not timed. A
+/// crawler must request each page once, and store its title and links, which it selects from the page's tree.
 /// </summary>
 internal static class CrawlBench
 {
@@ -116,7 +116,10 @@ internal static class CrawlBench
             ? python
             : null;
 
-    /// <summary>Sites share a port on Linux. Its search for a free port takes milliseconds once thousands are taken.</summary>
+    /// <summary>
+    /// On Linux, all sites use the same port on different loopback addresses, because the kernel's search for a free port takes
+    /// milliseconds once thousands are taken.
+    /// </summary>
     private static IEnumerable<GeneratedHost> Sites(int count, int pages, TimeSpan delay)
     {
         var first = new GeneratedHost(pages, delay);

@@ -9,7 +9,10 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Crawls;
 
-/// <summary>The time from the call that starts a crawl to the request for the page of a fast host, which is its last start URL.</summary>
+/// <summary>
+/// The time from the call that starts a crawl to the request for the page of a fast host. That page is the crawl's last start URL, behind
+/// those of slow hosts.
+/// </summary>
 internal static class FirstPageBench
 {
     private const int WaitingUrls = 20;

@@ -8,7 +8,10 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Crawls;
 
-/// <summary>Time and memory of one replica while its frontier grows. There is no Raft and no HTTP, so that it takes minutes.</summary>
+/// <summary>
+/// Time and memory of one replica while a crawl's frontier (its known and waiting URLs) grows. There is no Raft and no HTTP, so that a run
+/// takes only minutes.
+/// </summary>
 internal static class FrontierBench
 {
     private const int Reports = 5;

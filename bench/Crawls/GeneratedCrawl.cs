@@ -9,8 +9,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Bench.Crawls;
 
 /// <summary>
-/// The commands of a crawl. Each page has a result, new links, and a link to any earlier URL. The frontier must accept each new link,
-/// refuse each known one, and return the URLs of each host in their order.
+/// Applies the commands of a made-up crawl to a replica. Each page has a result, new links, and a link to a random earlier URL. The
+/// frontier must accept each new link, refuse each known one, and return the URLs of each host in their order.
 /// </summary>
 internal sealed class GeneratedCrawl
 {

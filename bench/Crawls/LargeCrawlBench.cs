@@ -11,7 +11,7 @@ namespace Wetware.Bench.Crawls;
 
 /// <summary>
 /// Real nodes with their default settings crawl a web without an end, until they have enough URLs, or time or disk are used up. Then the
-/// frontier must have each URL that the web has named, and all nodes the same state.
+/// frontier must have each URL to which a served page has linked, and all nodes must have the same state.
 /// </summary>
 internal sealed class LargeCrawlBench(Cluster cluster, WideWeb web, CrawlClient crawls, CancellationToken stop)
 {

@@ -6,7 +6,8 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Crawls;
 
 /// <summary>
-/// A web without an end behind one proxy. Each page links to new URLs, five of each host, and to an earlier one for each hundred of them.
+/// An endless generated web, served by one HTTP proxy. Each page links to new URLs, of which five in a row have the same host. For every
+/// hundred new URLs, it also links to a random earlier one.
 /// </summary>
 internal sealed class WideWeb : IDisposable
 {
@@ -24,7 +25,7 @@ internal sealed class WideWeb : IDisposable
 
     public GeneratedHost Proxy { get; }
 
-    /// <summary>The distinct URLs that it has named, with the start URL.</summary>
+    /// <summary>The number of distinct URLs to which the served pages have linked, plus the start URL.</summary>
     public long Urls => Volatile.Read(ref _urls);
 
     public string Url(long number) =>

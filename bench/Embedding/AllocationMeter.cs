@@ -1,6 +1,6 @@
 namespace Wetware.Bench.Embedding;
 
-/// <summary>Measures the managed bytes of the whole process for each operation of a load.</summary>
+/// <summary>Measures the managed bytes that the whole process allocates per operation of a load.</summary>
 internal static class AllocationMeter
 {
     /// <summary>

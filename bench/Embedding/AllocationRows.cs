@@ -6,7 +6,9 @@ namespace Wetware.Bench.Embedding;
 /// <summary>The operations of the public API whose managed bytes are measured, and their limits.</summary>
 internal sealed class AllocationRows
 {
-    /// <summary>Bytes that a method which returns a task or an object can take, besides its value.</summary>
+    /// <summary>
+    /// The bytes that one call may allocate if its method returns a task or an object, not counting a returned payload or value.
+    /// </summary>
     private const int PerCall = 256;
 
     /// <summary>Reads in a round. They are quick, and among so many, a pool that grows or a periodic job adds only a few bytes to each.</summary>
@@ -20,7 +22,8 @@ internal sealed class AllocationRows
         (_loads, _isSmoke) = (loads, isSmoke);
         var (few, many) = (isSmoke ? 32 : 256, 32 * HostLoads.InFlight);
 
-        // Each round has a new consumer, which makes its slots on demand. It reaches its steady state only in a long round.
+        // Each round has a new consumer, which allocates its slots for messages on demand. So the consumer reaches its steady state only in
+        // a long round.
         var (handled, looped) = ((isSmoke ? 3 : 8) * many, (isSmoke ? 2 : 8) * few);
         const int WithValue = PerCall + HostLoads.PayloadBytes;
         All =

@@ -9,7 +9,7 @@ internal static class CallBench
     private const int CallBytesMax = 64;
     private const int LockBytesMax = 1_000;
 
-    /// <summary>Returns whether each stays within its limit.</summary>
+    /// <summary>Returns whether each kind of call stays within its allocation limit.</summary>
     public static async Task<bool> RunAsync(bool isSmoke, CancellationToken stop)
     {
         await using var host = await EmbeddedHost.StartAsync(stop, CallLoads.Machine);

@@ -4,7 +4,10 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Bench.Embedding;
 
-/// <summary>Concurrent calls of a typed JSON machine, a log and locks. Their values are numbers, so each byte is the library's.</summary>
+/// <summary>
+/// Concurrent calls of a typed JSON machine, a log and locks. The calls pass numbers or a reused buffer, so every allocated byte comes from
+/// Wetware.
+/// </summary>
 internal sealed partial class CallLoads(WetwareSession session, ReplicatedLog log)
 {
     public const int InFlight = 64;

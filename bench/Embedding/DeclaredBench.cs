@@ -8,8 +8,9 @@ using static System.FormattableString;
 namespace Wetware.Bench.Embedding;
 
 /// <summary>
-/// <c>bench embed declared</c>: orders from their publish to their handler on one embedded node, through declared queues and through
-/// hand-written calls. The paths take turns in short rounds, and each round of a declared one is compared with its neighbour.
+/// <c>bench embed declared</c>: orders from their publish to their handler on one embedded node, through queues declared with
+/// <c>AddQueue</c> and <c>AddHandler</c>, and through hand-written calls. The paths take turns in short rounds, and each round of a
+/// declared path is compared with the adjacent round of its hand-written equivalent.
 /// </summary>
 internal static class DeclaredBench
 {

@@ -73,7 +73,7 @@ internal static class EmbedBench
             );
             if (parts.Contains("bytes"))
             {
-                // New members are slow at first, and the leader keeps their entries meanwhile.
+                // Warm up before measuring: new members are slow at first, and meanwhile the leader keeps the entries that they lack.
                 await loads.PublishManyAsync(200 * HostLoads.InFlight, published: null, stop);
                 await loads.PurgeAsync(stop);
                 columns.Add([]);

@@ -2,7 +2,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace Wetware.Bench.Embedding;
 
-/// <summary>The public API of a single embedded node, with the bytes of the whole process.</summary>
+/// <summary>Measures the public API of a single embedded node. The allocated bytes are those of the whole process.</summary>
 [BenchmarkCategory("embed")]
 public class EmbedSuite
 {

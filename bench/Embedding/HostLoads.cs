@@ -5,7 +5,9 @@ using Wetware.Protocol.Routing;
 
 namespace Wetware.Bench.Embedding;
 
-/// <summary>What an application does through the public API. Each load checks its results, and allocates nothing per operation.</summary>
+/// <summary>
+/// What an application does through the public API. Each load checks its results, and its own code allocates nothing per operation.
+/// </summary>
 internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
 {
     public const int PayloadBytes = 256;

@@ -17,7 +17,8 @@ namespace Wetware.Bench.Embedding;
 
 /// <summary>
 /// A web application that embeds a node, and publishes the orders that it gets as JSON. OpenTelemetry collects its metrics, and the spans
-/// of requests that their sender has sampled. It ends with its standard input. Like <see cref="WwClient"/>, it uses only the API of 0.3.3.
+/// of requests that their sender has sampled. It ends with its standard input. Like <see cref="WwClient"/>, it uses only the API of Wetware
+/// 0.3.3, so that it also runs with older builds.
 /// </summary>
 internal static class OrderHost
 {

@@ -11,7 +11,8 @@ namespace Wetware.Bench.Embedding;
 
 /// <summary>
 /// A console application that embeds a node and publishes through it, with the default settings of .NET and of Wetware. It runs a round for
-/// each line of its standard input, prints the result as a line, and ends with that input. It uses only the API of 0.6.3.
+/// each line of its standard input, prints the result as a line, and ends with that input. It uses only the API of Wetware 0.6.3, so that
+/// it also runs with older builds.
 /// </summary>
 internal static class PublishingHost
 {
@@ -37,7 +38,7 @@ internal static class PublishingHost
     public static Child Start(WwBuild build, string folder) =>
         new(Child.Self[0], [.. Child.Self[1..], "compare", Name, build.Program, folder], s_runtime);
 
-    /// <summary>Lets a started host run one round.</summary>
+    /// <summary>Asks a running process of this application for one round, and returns the result.</summary>
     public static async Task<Round> RunAsync(Child host, HostedLoad load, TimeSpan time, CancellationToken stop)
     {
         await host.Input.WriteLineAsync(JsonSerializer.Serialize(new Request(load, time)));

@@ -9,7 +9,10 @@ internal static class RequestBench
 {
     private static readonly Operation[] s_variants = [Operation.Publish, Operation.TracedPublish, Operation.OpenAndPublish];
 
-    /// <summary>Sends requests to an <see cref="OrderHost"/>, or else calls a client directly, so that the cost of HTTP hides nothing.</summary>
+    /// <summary>
+    /// Sends HTTP requests to an <see cref="OrderHost"/> if <c>isWebHost</c> is set. Otherwise it calls a client directly, so that the cost
+    /// of HTTP does not hide the differences between the variants.
+    /// </summary>
     public static async Task RunAsync(bool isWebHost, WwBuild[] builds, Schedule schedule, CancellationToken stop)
     {
         using var folder = new TemporaryFolder();

@@ -129,7 +129,10 @@ internal sealed class FootprintBench(string program, TemporaryFolder folder, boo
         Row("resident memory" + suffix, empty.Usage.ResidentBytes / 1e6, nodes.Average(static app => app.Usage.ResidentBytes / 1e6), "MB");
     }
 
-    /// <summary>The applications take turns, so that a change of the machine's speed affects both. The first third warms up.</summary>
+    /// <summary>
+    /// The applications take turns, so that a change of the host's speed affects both. The first third of the requests is a warm-up, and
+    /// does not count.
+    /// </summary>
     private async Task MeasureRequestsAsync(WebApp[] apps, CancellationToken stop)
     {
         const int RequestsPerTurn = 1_000;

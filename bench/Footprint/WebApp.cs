@@ -13,7 +13,7 @@ internal sealed class WebApp : IDisposable
         (_process, Url, Address, Start) = (process, new Uri(words[0]), words[1], start);
     }
 
-    /// <summary>The output of its build in this checkout.</summary>
+    /// <summary>The path of the application's assembly, as built in this checkout.</summary>
     public static string Built =>
         Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../Footprint/App/bin/Release/net10.0/footprint-app.dll"));
 
@@ -29,7 +29,7 @@ internal sealed class WebApp : IDisposable
 
     /// <summary>Starts a copy, and waits until it is ready.</summary>
     /// <param name="program">The assembly of the application.</param>
-    /// <param name="options">The options of its node, such as <c>DataFolder=a</c>; none for no node.</param>
+    /// <param name="options">The options of its node, such as <c>DataFolder=a</c>; empty to start the application without a node.</param>
     /// <param name="stop">Ends the wait.</param>
     public static async Task<WebApp> StartAsync(string program, string[] options, CancellationToken stop)
     {

@@ -7,8 +7,8 @@ using Wetware.Client;
 namespace Wetware.Bench.Groups;
 
 /// <summary>
-/// How long a backup makes writes wait. The slowest write while a backup is opened and read bounds its pause from above. The same time
-/// without a backup shows what the load alone does.
+/// How long a backup makes writes wait. The latency of the slowest write, while a backup is opened and read, is an upper bound for the
+/// pause that the backup causes. An equally long run without a backup shows the slowest write under the load alone.
 /// </summary>
 internal static class BackupPause
 {

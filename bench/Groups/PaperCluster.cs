@@ -6,8 +6,9 @@ using Wetware.Host.Replication;
 namespace Wetware.Bench.Groups;
 
 /// <summary>
-/// The real planner with nodes and groups that exist only as numbers. In an hour, a tenth of the nodes is lost one by one, and an empty
-/// node joins the zone of each. A round takes ten seconds, and so does a move.
+/// Runs the real planner, which places the replicas of groups on nodes, with nodes and groups that exist only as numbers. In a simulated
+/// hour, a tenth of the nodes is lost one by one, and an empty node replaces each in the same zone. A round of planning stands for ten
+/// seconds, and moving a replica takes one round.
 /// </summary>
 internal sealed class PaperCluster
 {

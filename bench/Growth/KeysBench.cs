@@ -7,7 +7,10 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Growth;
 
-/// <summary>Puts of new random keys while the state grows. Each system runs alone and without a pause, which would hide deferred work.</summary>
+/// <summary>
+/// Puts of new random keys while the state grows. Each system runs alone and never pauses, because a pause would let it catch up on
+/// deferred work unmeasured.
+/// </summary>
 internal static class KeysBench
 {
     private const int InFlight = 256;

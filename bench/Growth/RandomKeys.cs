@@ -3,7 +3,10 @@ using Wetware.Bench.Brokers;
 
 namespace Wetware.Bench.Growth;
 
-/// <summary>One caller's keys, which are scattered over the key space. It derives each from its number, and so stores none.</summary>
+/// <summary>
+/// One caller's keys, which are scattered over the key space. Each key is derived from the caller's number and a counter, so none has to be
+/// remembered.
+/// </summary>
 internal sealed class RandomKeys(IKeyClient client, int caller, int valueBytes)
 {
     private const string Prefix = "user/";
@@ -23,7 +26,7 @@ internal sealed class RandomKeys(IKeyClient client, int caller, int valueBytes)
         await Task.WhenAll(callers.Where(static one => one._count > 0).Select(static one => one.GetAsync())).WaitAsync(stop);
     }
 
-    /// <summary>A hash whose steps are invertible, so no two numbers have the same one.</summary>
+    /// <summary>A hash whose steps are invertible, so no two numbers have the same hash.</summary>
     public static ulong Scatter(ulong number)
     {
         const ulong Odd = 0x9e3779b97f4a7c15;
@@ -44,7 +47,7 @@ internal sealed class RandomKeys(IKeyClient client, int caller, int valueBytes)
         }
     }
 
-    /// <summary>Returns a key, and sets its value.</summary>
+    /// <summary>Returns the key with this number, and writes the value that belongs to it into <c>_value</c>.</summary>
     private string Prepare(int number)
     {
         var hash = Scatter(((ulong)caller << 32) + (ulong)number);

@@ -14,7 +14,8 @@ internal static class SoakBench
     private const int SamplesMax = 60;
 
     /// <summary>
-    /// A run of at least this length fails unless it includes both a snapshot and scrubbing, because it must show their cost.
+    /// A run of at least this length fails unless it includes both a snapshot and scrubbing (the background verification of stored data),
+    /// because it must show their cost.
     /// </summary>
     private static readonly TimeSpan s_fullTime = TimeSpan.FromMinutes(5);
 

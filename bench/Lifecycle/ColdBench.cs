@@ -6,7 +6,7 @@ using Wetware.Bench.Start;
 
 namespace Wetware.Bench.Lifecycle;
 
-/// <summary>The rate of new servers in their first seconds, and after the warm-up. Each round starts its own.</summary>
+/// <summary>The rate of new servers in their first seconds, and after the warm-up. Each round starts new servers.</summary>
 internal static class ColdBench
 {
     private const int FirstSeconds = 10;

@@ -9,8 +9,9 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Lifecycle;
 
 /// <summary>
-/// The time from SIGKILL of the leader until a write that began after it is acknowledged. A client of each follower begins writes at a fixed
-/// rate. One that waited for each answer would measure its own timeout, if a system drops what it has forwarded to the dead leader.
+/// The time from SIGKILL of the leader until a write that began after it is acknowledged. A client of each follower begins writes at a
+/// fixed rate. A client that waited for each answer would only measure its own timeout, if the follower drops a write that it has forwarded
+/// to the dead leader.
 /// </summary>
 internal static class FailoverBench
 {
@@ -57,7 +58,7 @@ internal static class FailoverBench
             throw new InvalidDataException($"{broker.Name} has changed its leader before the kill; the machine may be too busy");
         }
 
-        // The election timers start with a write, as they do under load.
+        // Write again just before the kill, so that the followers' election timers run from a write, as they do under load.
         acked += (await ClosedLoop.RunAsync(load.Callers(one, other), s_interval, stop)).Operations;
         var clock = Stopwatch.StartNew();
         leader.Kill();

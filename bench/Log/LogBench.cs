@@ -9,15 +9,16 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Log;
 
 /// <summary>
-/// Measures the write-ahead log: appends with checksums, the scan at recovery, and the share of the raw disk's syncs that it
-/// achieves. Allocated bytes can fail the run; times are only reported. Each part checks its result.
+/// Measures the write-ahead log: appends with checksums, the scan at recovery, and the speed of its synced commits relative to the raw
+/// disk's. Allocated bytes can fail the run; times are only reported. Each part checks its result.
 /// </summary>
 internal static class LogBench
 {
-    // Many short runs, of which the best counts, because other programs use the machine too.
+    // Many short runs, of which the best counts, because other programs use the host too.
     private const int Runs = 20;
 
-    // The bytes that creating the next segment allocates, and the size of the smallest entry in its batch.
+    // The managed bytes that may be allocated for each new segment, and the log bytes that are assumed for each entry when estimating how
+    // many segments a run fills.
     private const long PrepareBytesMax = 4096;
     private const long BatchedEntryBytes = 192;
 
@@ -110,7 +111,7 @@ internal static class LogBench
                     + $"{(group.LastIndex.Value == (ulong)rounds * (ulong)batch * Runs ? "right" : "WRONG")}"
             )
         );
-        // From time to time, the next segment is created on another thread.
+        // From time to time, the log has another thread create its next segment. That allocates a little, so each segment has an allowance.
         return allocated <= PrepareBytesMax * (1 + ((long)rounds * batch * BatchedEntryBytes / Options.SegmentBytes))
             && group.LastIndex.Value == (ulong)rounds * (ulong)batch * Runs;
     }

@@ -9,7 +9,8 @@ namespace Wetware.Bench.Log;
 
 /// <summary>
 /// Compares synced commits with the raw disk: 4 KiB written to an existing file and synced, and the same bypassing the kernel's cache. The
-/// three take turns, and their medians are compared. A stall of the machine lasts as long as dozens of syncs, and affects any of them.
+/// three take turns, and their medians are compared. Means would mislead: a stall of the host lasts as long as dozens of syncs, and can hit
+/// any of the three.
 /// </summary>
 internal static class SyncBench
 {

@@ -5,15 +5,18 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Machines;
 
 /// <summary>
-/// Gives millions of messages or keys one deadline on three real nodes (<c>ww start</c>, default options). Fails if that costs an election,
-/// or if another client's p99 is 100 ms or more. The smoke run only checks that the work gets done, because its machine may be loaded.
+/// Lets millions of messages or keys become due or expire at the same moment, on three real nodes (<c>ww start</c>, default options). Fails
+/// if that costs an election, or if another client's p99 is 100 ms or more. The smoke run only checks that the work gets done, because its
+/// host may be busy.
 /// </summary>
 internal static class DeadlineBench
 {
     private const int Nodes = 3;
     private const int SmokeItems = 20_000;
 
-    /// <summary>The items per second that the set-up reaches on a slow machine.</summary>
+    /// <summary>
+    /// The messages or keys per second that the set-up stores on a slow host. It is used to set the deadline late enough.
+    /// </summary>
     private const int SetUpRate = 70_000;
 
     public static Command Command()

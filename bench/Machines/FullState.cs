@@ -15,7 +15,10 @@ internal sealed class FullState(Cluster cluster)
     private const int PayloadBytes = 64 << 10;
     private const int Callers = 16;
 
-    /// <summary>How long the size on disk must not change until the nodes are at rest. They look for work every ten seconds.</summary>
+    /// <summary>
+    /// The nodes count as at rest once their size on disk has not changed for this time. It exceeds the ten seconds that a node may wait
+    /// before it tidies up.
+    /// </summary>
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(20);
@@ -78,7 +81,7 @@ internal sealed class FullState(Cluster cluster)
         return sizes;
     }
 
-    /// <returns>The rate as a part of the configured one.</returns>
+    /// <returns>The rate at which a new member gets the state, as a fraction of the default <c>SnapshotBytesPerSecond</c>.</returns>
     private async Task<double> CatchUpAsync(long bytes, CancellationToken cancellationToken)
     {
         var added = cluster.Add();

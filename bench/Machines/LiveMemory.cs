@@ -5,7 +5,10 @@ using Wetware.Fuzz.Processes;
 
 namespace Wetware.Bench.Machines;
 
-/// <summary>Fills a queue with small messages, acks them all, and compares the resident memory of the nodes.</summary>
+/// <summary>
+/// Fills a queue with small messages, acks them all, and compares the nodes' resident memory before the messages, with them, and
+/// afterwards.
+/// </summary>
 internal sealed class LiveMemory(Cluster cluster)
 {
     private const string Queue = "small";

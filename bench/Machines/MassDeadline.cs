@@ -26,14 +26,19 @@ internal sealed class MassDeadline(Cluster cluster, MassDeadline.Kind kind, int 
         /// <summary>Messages become ready at a date.</summary>
         Delays,
 
-        /// <summary>Messages expire. A time to live starts at the leader, so the deadlines differ by the latency of a batch.</summary>
+        /// <summary>
+        /// Messages expire. A time to live counts from when the leader gets the message, so each deadline is late by the time that its
+        /// batch took to arrive.
+        /// </summary>
         Expiries,
 
-        /// <summary>Keys expire. Their deadlines also differ by the latency of a batch.</summary>
+        /// <summary>Keys expire. Each deadline is likewise late by the time that its batch took to arrive.</summary>
         Keys,
     }
 
-    /// <returns>Whether the goals are met.</returns>
+    /// <returns>
+    /// Whether the set-up ended before the deadline, no election happened, and the other client's p99 latency stayed below 100 ms.
+    /// </returns>
     public async Task<bool> RunAsync(TimeSpan lead, CancellationToken cancellationToken)
     {
         await cluster.SettledAsync(cancellationToken);
@@ -126,10 +131,13 @@ internal sealed class MassDeadline(Cluster cluster, MassDeadline.Kind kind, int 
             }
         );
 
-    /// <summary>Waits until all items have changed, and returns that time.</summary>
+    /// <summary>Waits until all items have become ready or have expired, and returns that time.</summary>
     /// <param name="client">The owner of the items.</param>
     /// <param name="queue">Its queue.</param>
-    /// <param name="revision">The revision before the set-up. Expired keys cannot be read, but each removal takes a revision.</param>
+    /// <param name="revision">
+    /// The revision of the keys before the set-up. Reads cannot tell whether an expired key has been removed yet. But each removal takes a
+    /// revision, so the revision of a later put shows how many are gone.
+    /// </param>
     /// <param name="stop">Ends the wait.</param>
     private async Task<DateTimeOffset> AwaitDoneAsync(WetwareClient client, MessageQueue queue, ulong revision, CancellationToken stop)
     {

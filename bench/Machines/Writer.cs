@@ -31,7 +31,7 @@ internal sealed class Writer : IAsyncDisposable
 
     /// <param name="cluster">The cluster.</param>
     /// <param name="through">The node that the client uses first.</param>
-    /// <param name="written">Records what is written.</param>
+    /// <param name="written">Numbers the messages, and records which were acknowledged.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
     public static async Task<Writer> StartAsync(Cluster cluster, RealHost through, Written written, CancellationToken cancellationToken)
     {

@@ -10,7 +10,7 @@ internal sealed class Checkpoint
     private readonly Content _content;
 
     /// <param name="path">The file, which need not exist.</param>
-    /// <param name="conditions">Describes the command, the builds and the machine. Rounds from other conditions are not reused.</param>
+    /// <param name="conditions">Describes the command, the builds and the host. Rounds from other conditions are not reused.</param>
     /// <exception cref="InvalidDataException">The file is no checkpoint, or has other conditions. It stays as it is.</exception>
     public Checkpoint(string path, string conditions)
     {
@@ -47,7 +47,7 @@ internal sealed class Checkpoint
         Write();
     }
 
-    /// <summary>Ends the run, so that the next one measures all loads.</summary>
+    /// <summary>Deletes the file after a complete run, so that the next run measures all loads.</summary>
     public void Delete() => File.Delete(_path);
 
     private static Content Read(string path)

@@ -55,7 +55,9 @@ internal sealed class ClosedLoop : IDisposable
         } while (Total < total);
     }
 
-    /// <summary>Returns the operations since the last call. The callers go on.</summary>
+    /// <summary>
+    /// Returns the count and the latencies of the operations since the previous call, or else since the start. The callers go on.
+    /// </summary>
     public Round Take()
     {
         lock (_gate)

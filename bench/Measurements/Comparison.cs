@@ -3,7 +3,10 @@ namespace Wetware.Bench.Measurements;
 /// <summary>Runs systems in turns by one schedule, and prints their rates, latencies and costs.</summary>
 internal sealed class Comparison(Schedule schedule)
 {
-    /// <summary>Ends the first heading of a table whose columns are different measures.</summary>
+    /// <summary>
+    /// The suffix of the first heading of a table whose columns are different measures. The HTML report then scales the bars of each column
+    /// separately.
+    /// </summary>
     public const string BySystem = ", by system";
 
     /// <summary>The number of servers that store each message, in all systems.</summary>
@@ -30,7 +33,9 @@ internal sealed class Comparison(Schedule schedule)
     /// <summary>Whether the later loads are variants of the first one, and are compared with it.</summary>
     public bool HasVariants { get; init; }
 
-    /// <summary>Warms up each cell. Then the cells take turns, so that a change in the machine's speed affects all of them.</summary>
+    /// <summary>
+    /// Warms up each cell (a load on a system). Then the cells take turns, so that a change in the host's speed affects all of them.
+    /// </summary>
     public async Task MeasureAsync(params IReadOnlyList<Cell> cells)
     {
         foreach (var cell in cells)
@@ -80,7 +85,7 @@ internal sealed class Comparison(Schedule schedule)
     /// <inheritdoc cref="Samples.PrintShares(string, IEnumerable{ValueTuple{string, string}})"/>
     public void PrintShares(string heading, IEnumerable<(string Load, string Base)> pairs) => _rates.PrintShares(heading, pairs);
 
-    /// <summary>Prints one table for each later system, with the main figures of the first system beside its own.</summary>
+    /// <summary>For each system except the first, prints a table that has its main figures beside those of the first system.</summary>
     public void PrintSummary()
     {
         var systems = _rounds.Select(static one => one.System).Distinct().ToArray();

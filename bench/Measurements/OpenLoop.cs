@@ -12,10 +12,12 @@ namespace Wetware.Bench.Measurements;
 /// </remarks>
 internal sealed class OpenLoop : IDisposable
 {
-    /// <summary>At this limit, the next operation begins when one has returned. Its wait counts as latency.</summary>
+    /// <summary>With this many operations in flight, the next one waits until one has returned. That wait counts as its latency.</summary>
     private const int InFlightMax = 16_384;
 
-    /// <summary>Shorter sleeps would take a core from the system at high rates. An operation can begin late by about this time.</summary>
+    /// <summary>
+    /// At high rates, shorter sleeps would use up a core that the measured system needs. An operation can begin late by about this time.
+    /// </summary>
     private const int SleepMicrosecondsMin = 200;
 
     /// <summary>The longest sleep, so that a cancellation is noticed.</summary>

@@ -1,6 +1,9 @@
 namespace Wetware.Bench.Measurements;
 
-/// <summary>One figure of each round, by row and system, in the order of their first rounds.</summary>
+/// <summary>
+/// Collects one figure from each round, for a table with a column for each system. Rows and systems are printed in the order in which they
+/// were first added.
+/// </summary>
 internal sealed class Samples(string title, string unit)
 {
     private readonly List<(string Row, string System, double Value)> _all = [];

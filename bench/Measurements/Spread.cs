@@ -11,7 +11,7 @@ internal readonly record struct Spread(double Median, double Min, double Max, in
             ? new((all[(all.Length - 1) / 2] + all[all.Length / 2]) / 2, min, all[^1], all.Length)
             : null;
 
-    /// <summary>A figure with its unit, or a dash.</summary>
+    /// <summary>Formats a figure with its unit. A missing or non-finite figure is a dash.</summary>
     public static string Format(double? value, string unit = "") =>
         value is { } number && double.IsFinite(number)
             ? number.ToString(

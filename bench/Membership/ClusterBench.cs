@@ -4,7 +4,7 @@ using Wetware.Membership.Gossip;
 namespace Wetware.Bench.Membership;
 
 /// <summary>
-/// Simulates a whole cluster in virtual time, which is independent of the machine's load. Prints the rows of the comparison with serf and
+/// Simulates a whole cluster in virtual time, which is independent of the host's load. Prints the rows of the comparison with serf and
 /// memberlist, with a column for each size. <c>fuzz membership --nodes N</c> prints more.
 /// </summary>
 internal static class ClusterBench

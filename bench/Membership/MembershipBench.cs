@@ -3,7 +3,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Membership;
 
-/// <summary>Measures the routing table, its view over TCP, and clusters of real nodes.</summary>
+/// <summary>Measures the routing table, remote queries of it over TCP (the service <c>View</c>), and clusters of real nodes.</summary>
 internal static class MembershipBench
 {
     private const int NodesMin = 4;

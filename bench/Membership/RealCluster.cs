@@ -7,7 +7,7 @@ namespace Wetware.Bench.Membership;
 /// <summary>
 /// Runs nodes as processes on loopback with real sockets. Measures how long it takes until each node knows all others, whether a node is
 /// wrongly declared dead while the cluster is idle, and how long it takes until all nodes notice that one was killed or has left. Fails if
-/// a view is incomplete or a death is false.
+/// a node does not learn of all others, or if a running node is declared dead.
 /// </summary>
 internal static class RealCluster
 {

@@ -9,7 +9,7 @@ namespace Wetware.Bench.Membership;
 
 /// <summary>
 /// A node in its own process that prints its address and then a line per membership change, with the time of the system's monotonic clock,
-/// which all processes of a machine share.
+/// which all processes of a host share.
 /// </summary>
 internal static class RealNode
 {

@@ -7,13 +7,13 @@ using Wetware.Protocol.Routing;
 namespace Wetware.Bench.Membership;
 
 /// <summary>
-/// Measures the routing table on one thread. Fails if an operation allocates that must not, or if a result is wrong.
+/// Measures the routing table on one thread. Fails if an operation allocates more than its limit, or if a result is wrong.
 /// </summary>
 internal static class RoutingBench
 {
     private const int Records = 10_000;
 
-    /// <summary>The number of runs. The best one counts, because other programs use the machine too.</summary>
+    /// <summary>The number of runs. The best one counts, because other programs use the host too.</summary>
     private const int Runs = 9;
 
     /// <summary>How long an operation runs before the measurement, so that the JIT has finished.</summary>

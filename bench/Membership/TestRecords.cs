@@ -3,7 +3,9 @@ using Wetware.Membership.Routing;
 
 namespace Wetware.Bench.Membership;
 
-/// <summary>Records that two processes create in the same way: a host and two labels each.</summary>
+/// <summary>
+/// Deterministic records for a routing table, so that two processes create the same ones. Each has a host name and two labels.
+/// </summary>
 internal static class TestRecords
 {
     public static PeerRecord[] Make(int count, int generation = 0)

@@ -12,7 +12,7 @@ using Wetware.Rpc;
 namespace Wetware.Bench.Membership;
 
 /// <summary>
-/// Measures queries of a table in another process, over TCP and TLS: the first record, and the whole stream. Checks every result.
+/// Measures queries of a routing table in another process, over TCP and TLS: the first record, and the whole stream. Checks every result.
 /// </summary>
 internal static class ViewBench
 {
@@ -130,9 +130,9 @@ internal static class ViewBench
         });
     }
 
-    /// <param name="asks">How often.</param>
-    /// <param name="settle">Runs before each measurement: a call whose answer follows all earlier ones.</param>
-    /// <param name="ask">The measured operation. Returns the time of its end.</param>
+    /// <param name="asks">The number of measurements.</param>
+    /// <param name="settle">Runs before each measurement, and waits until the answers to earlier calls have arrived.</param>
+    /// <param name="ask">The measured operation. Returns the <c>Stopwatch</c> timestamp of its end.</param>
     private static async Task<string> PercentilesAsync(int asks, Func<Task> settle, Func<Task<long>> ask)
     {
         for (var i = 0; i < asks / 4; i++)

@@ -10,7 +10,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Bench.Membership;
 
-/// <summary>A process that serves the view of a large table over TCP, with and without TLS.</summary>
+/// <summary>A process that answers queries of a large routing table over TCP, with and without TLS.</summary>
 internal static class ViewProcess
 {
     public const string Namespace = "bench";

@@ -27,12 +27,12 @@ internal sealed class WatchedNode(int number, Child child) : IDisposable
     }
 
     /// <summary>Waits until the node knows this many peers, including itself.</summary>
-    /// <returns>When it learned of the last one.</returns>
+    /// <returns>The <c>Stopwatch</c> timestamp at which the node learned of the last one.</returns>
     public Task<long> WhenFullAsync(int count, CancellationToken cancellationToken) =>
         WhenAsync(() => _present.Count == count ? _present.Values.Max() : null, cancellationToken);
 
     /// <summary>Waits until the node reports that a peer has left.</summary>
-    /// <returns>When it learned of that.</returns>
+    /// <returns>The <c>Stopwatch</c> timestamp at which the node learned of that.</returns>
     public Task<long> WhenLeftAsync(string peer, CancellationToken cancellationToken) =>
         WhenAsync(() => _left.FindIndex(gone => gone.Peer == peer) is >= 0 and var at ? _left[at].At : null, cancellationToken);
 

@@ -69,7 +69,9 @@ internal static class LinkBench
 
     private static IReadOnlyList<CanonicalUrl> Own(Visit page) => PageReader.Read(page, s_settings).Links;
 
-    /// <summary>It resolves with the same URL parser, and knows neither base nor meta elements.</summary>
+    /// <summary>
+    /// Finds the links with AngleSharp. It resolves them with the crawler's URL parser, and ignores <c>base</c> and <c>meta</c> elements.
+    /// </summary>
     private static HashSet<CanonicalUrl> Rival(Visit page)
     {
         using var document = new HtmlParser().ParseDocument(Encoding.UTF8.GetString(page.Body.Span));

@@ -8,7 +8,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Queue;
 
-/// <summary>How long the capture for a snapshot stops a machine, up to the limits of its state.</summary>
+/// <summary>How long capturing the queue state for a snapshot stops a <c>QueueMachine</c>, as the state grows to its limits.</summary>
 internal static class CaptureBench
 {
     private const int Batch = 1_000;

@@ -12,7 +12,7 @@ using Wetware.Raft.Log.Files;
 
 namespace Wetware.Bench.Queue;
 
-/// <summary>A queue machine with the files and snapshots of a node.</summary>
+/// <summary>A <c>QueueMachine</c> with the files and snapshots of a node.</summary>
 internal sealed class DiskReplica : IDisposable
 {
     private static readonly GroupId s_group = new(1);

@@ -13,7 +13,10 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Queue;
 
-/// <summary>How long single commands stop a machine with a node's files, while it works off millions of items.</summary>
+/// <summary>
+/// How long single commands block a <c>QueueMachine</c> with a node's files, while millions of messages or keys become due, are purged, or
+/// move to another group.
+/// </summary>
 internal sealed class DueBench : IGroupRouter, IDisposable
 {
     private const int Batch = 1024;

@@ -10,7 +10,7 @@ namespace Wetware.Bench.Queue;
 
 /// <summary>
 /// Time and memory of one replica whose indexes outgrow its cache. It has the files and snapshots of a node, but no Raft. After a restart,
-/// it must have the same digest and know a sample of what it was given.
+/// it must have the same digest (the hash of its state), and must still hold a sample of the keys and dedupe keys that it was given.
 /// </summary>
 internal static class IndexBench
 {

@@ -6,12 +6,12 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Queue;
 
 /// <summary>
-/// Measures the queue machine: applying encoded commands, on one thread and in memory. Fails if the steady state allocates, or if a message
-/// was not acked in the end. Queues with deduplication remember every key, so they may allocate, and are only reported.
+/// Measures <c>QueueMachine</c>: applying encoded commands, on one thread and in memory. Fails if the steady state allocates, or if a
+/// message was not acked in the end. Queues with deduplication remember every key, so they may allocate, and are only reported.
 /// </summary>
 internal static class QueueBench
 {
-    /// <summary>The number of runs. The best one counts, because other programs use the machine too.</summary>
+    /// <summary>The number of runs. The best one counts, because other programs use the host too.</summary>
     private const int Runs = 5;
 
     private const int LeasesTimed = 4;

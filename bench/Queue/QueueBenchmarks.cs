@@ -5,7 +5,9 @@ using Wetware.Core;
 
 namespace Wetware.Bench.Queue;
 
-/// <summary>The same rounds with BenchmarkDotNet, whose memory column is the figure to quote.</summary>
+/// <summary>
+/// Measures <c>QueueBench</c>'s rounds of enqueue, lease and ack with BenchmarkDotNet, whose memory column is the figure to quote.
+/// </summary>
 [MemoryDiagnoser]
 [BenchmarkCategory("queue")]
 public class QueueBenchmarks : IDisposable
@@ -19,7 +21,9 @@ public class QueueBenchmarks : IDisposable
     [Params(1, 64)]
     public int Batch { get; set; }
 
-    /// <summary>Creates a machine with its final size, and the commands of one iteration.</summary>
+    /// <summary>
+    /// Creates a <c>QueueMachine</c>, warms it up until its buffers have their final size, and encodes the commands of one iteration.
+    /// </summary>
     [IterationSetup(Targets = [nameof(EnqueueLeaseAck), nameof(Enqueue)])]
     public void Prepare()
     {
@@ -72,7 +76,7 @@ public class QueueBenchmarks : IDisposable
         }
     }
 
-    /// <summary>Disposes the queue machine.</summary>
+    /// <summary>Disposes the <c>QueueMachine</c>.</summary>
     [GlobalCleanup]
     public void Dispose()
     {

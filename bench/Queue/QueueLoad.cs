@@ -35,7 +35,7 @@ internal sealed class QueueLoad : IDisposable
 
     public bool Dedupe { get; }
 
-    /// <summary>The number of acked messages, as counted by the machine.</summary>
+    /// <summary>The number of acked messages, as counted by the <c>QueueMachine</c>.</summary>
     public ulong Acked => _machine.Stats(_queue)!.Value.Acked;
 
     public void Dispose() => _machine.Dispose();
@@ -71,7 +71,8 @@ internal sealed class QueueLoad : IDisposable
     }
 
     /// <summary>
-    /// Captures the machine, writes the capture, and restores another machine from it. Returns whether both have the same digest.
+    /// Captures the queue state, writes the capture as a snapshot, and restores another <c>QueueMachine</c> from it. Returns whether both
+    /// states have the same digest (hash).
     /// </summary>
     public bool CopyBySnapshot(out TimeSpan captured, out TimeSpan written, out TimeSpan restored, out int bytes)
     {
@@ -92,8 +93,8 @@ internal sealed class QueueLoad : IDisposable
     }
 
     /// <summary>
-    /// Applies commands in two runs. In the first one, a capture shares its pages with the machine. Returns the longest time of a command
-    /// in each run.
+    /// Applies commands in two runs. During the first one, a capture for a snapshot shares its memory pages with the live queue state.
+    /// Returns the longest time of a command in each run.
     /// </summary>
     public (TimeSpan Captured, TimeSpan Alone) Longest(byte[][] captured, byte[][] alone)
     {

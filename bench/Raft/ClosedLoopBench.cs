@@ -16,7 +16,7 @@ namespace Wetware.Bench.Raft;
 /// </summary>
 internal static class ClosedLoopBench
 {
-    // A batch with one entry: a sector for the record, and one for the frame.
+    // The size of a log batch with one entry: a sector for the record, and one for the frame, which repeats the record's header.
     private const int RawBytes = 8192;
     private const int RawFileBytes = 16 << 20;
 
@@ -108,7 +108,7 @@ internal static class ClosedLoopBench
         }
     }
 
-    /// <summary>The duration of each proposal in ticks.</summary>
+    /// <summary>Runs the clients for the given time, and returns the duration of each proposal in <c>Stopwatch</c> ticks.</summary>
     /// <exception cref="InvalidOperationException">A proposal was not committed.</exception>
     private static async Task<LatencyHistogram> DriveAsync(LoopMember leader, int clients, TimeSpan budget)
     {
@@ -138,8 +138,8 @@ internal static class ClosedLoopBench
     }
 
     /// <summary>
-    /// Measures the same writes on the raw disk: by one thread, and by three at the same time with a file each, because the three logs
-    /// above share the disk.
+    /// Measures durable writes of a log batch's size on the raw disk: by one thread, and by three at the same time with a file each,
+    /// because the logs of the three nodes share the disk.
     /// </summary>
     private static string RawDisk(string folder, TimeSpan budget)
     {

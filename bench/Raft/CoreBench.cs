@@ -13,7 +13,7 @@ internal static class CoreBench
 {
     private const int PayloadBytes = 16;
 
-    /// <summary>The number of runs. The best one counts, because other programs use the machine too.</summary>
+    /// <summary>The number of runs. The best one counts, because other programs use the host too.</summary>
     private const int Runs = 5;
 
     public static bool Run(bool isSmoke)
@@ -42,7 +42,7 @@ internal static class CoreBench
             entries[i] = new(payload);
         }
 
-        // Runs until every buffer has its final size, however slow the machine is.
+        // Runs until every buffer has its final size, however slow the host is.
         var proposed = 0L;
         while (proposed < LocalCluster.CommandsUntilSteady)
         {

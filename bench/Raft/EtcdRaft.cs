@@ -7,7 +7,7 @@ namespace Wetware.Bench.Raft;
 /// <summary>The core of etcd/raft, in a program that Go builds.</summary>
 internal sealed class EtcdRaft(string program)
 {
-    /// <summary>Returns null, with a note, if it cannot be built.</summary>
+    /// <summary>Builds the Go program. If that fails, prints a note and returns null.</summary>
     public static EtcdRaft? Build(TemporaryFolder folder)
     {
         var home = Directory.CreateDirectory(folder.Take()).FullName;

@@ -4,7 +4,7 @@ using Wetware.Fuzz.Raft;
 namespace Wetware.Bench.Raft;
 
 /// <summary>
-/// Measures how long a cluster commits nothing after a crash of its leader, in virtual time, which is independent of the machine's load.
+/// Measures how long a cluster commits nothing after a crash of its leader, in virtual time, which is independent of the host's load.
 /// Fails if it takes too long.
 /// </summary>
 internal static class FailoverBench

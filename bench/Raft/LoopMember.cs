@@ -13,8 +13,8 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Bench.Raft;
 
 /// <summary>
-/// A node of a cluster in this process: the host's loop, connected to the others by memory. Its log is synced on disk, or not written at
-/// all.
+/// A node of a cluster in this process: the real Raft loop of a node, connected to the other nodes by memory. Its log is synced on disk, or
+/// not written at all.
 /// </summary>
 internal sealed class LoopMember : IMessageTransport, IRaftOutputs, IDisposable
 {

@@ -2,7 +2,9 @@ using System.Diagnostics;
 
 namespace Wetware.Bench.Raft;
 
-/// <summary>A fixed piece of work beside each figure, so that figures from different machines can be compared as ratios.</summary>
+/// <summary>
+/// Times a fixed unit of work after each measurement. Figures from different hosts can then be compared as multiples of that unit.
+/// </summary>
 internal static class MachineSpeed
 {
     public const string Legend = "A unit is one update of a dictionary with 4,096 keys, measured directly after each row.";

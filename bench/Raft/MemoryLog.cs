@@ -7,7 +7,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Bench.Raft;
 
-/// <summary>A log that reports everything as durable at once and stores nothing, to measure the loop without a disk.</summary>
+/// <summary>
+/// A log that reports everything as durable at once and keeps it only in memory, to measure the Raft loop without a disk.
+/// </summary>
 internal sealed class MemoryLog : ILogWriter
 {
     private const int EntryBytes = 64;

@@ -5,7 +5,9 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Reports;
 
-/// <summary><c>bench all</c>: runs each area in a process of its own, and collects what they print into one page.</summary>
+/// <summary>
+/// <c>bench all</c>: runs each area (a subcommand of <c>bench</c>) in a process of its own, and collects what they print into one page.
+/// </summary>
 internal static class AllBench
 {
     public static Command Command(Area[] areas)

@@ -7,7 +7,9 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Reports;
 
-/// <summary>Runs an area in a process of its own, and records what it prints and on which machine.</summary>
+/// <summary>
+/// Runs an area (a subcommand of <c>bench</c>) in a process of its own, and records its output and the host on which it ran.
+/// </summary>
 internal static class AreaProcess
 {
     public static async Task<AreaRun> RunAsync(string line, bool canCancel, TimeSpan time, CancellationToken stop)
@@ -50,7 +52,7 @@ internal static class AreaProcess
         return new AreaRun(line, DateTimeOffset.UtcNow, machine, versions, load, ExitCode: 0, []);
     }
 
-    /// <summary>Lets an area stop its nodes and delete its folders.</summary>
+    /// <summary>Sends SIGTERM, so that the area can stop its nodes and delete its folders. Returns whether the signal was sent.</summary>
     private static bool TryTerminate(Process area) => !OperatingSystem.IsWindows() && Shell.TryRun("sh", "-c", $"kill {area.Id}") is null;
 
     private static string[] SystemLines(string file) => File.Exists(file) ? File.ReadAllLines(file) : [];

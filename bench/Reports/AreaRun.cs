@@ -1,6 +1,6 @@
 namespace Wetware.Bench.Reports;
 
-/// <summary>One run of an area, which is one line of a history file.</summary>
+/// <summary>One run of an area (a subcommand of <c>bench</c>). A history file stores each run as one line of JSON.</summary>
 internal sealed record AreaRun(
     string Command,
     DateTimeOffset Began,

@@ -8,8 +8,8 @@ using OxyPlot.Series;
 namespace Wetware.Bench.Reports;
 
 /// <summary>
-/// Plots a table against its first column, if that one's heading starts with one of the constants. Columns whose headings are equal up
-/// to a colon share a chart.
+/// Plots a table against its first column, if that column's heading starts with <c>Time</c>, <c>Keys</c> or <c>Offered</c>, the constants
+/// below. Columns whose headings are equal up to a colon share a chart.
 /// </summary>
 internal static class LineCharts
 {
@@ -63,7 +63,7 @@ internal static class LineCharts
                 plot.Series.Add(line);
             }
 
-            // Each is an image of its own, because their SVG has the same ids.
+            // Each chart is a separate image and not inline SVG, because the SVG of all charts uses the same element ids.
             var svg = Convert.ToBase64String(Encoding.UTF8.GetBytes(SvgExporter.ExportToString(plot, 530, 280, isDocument: false)));
             html.Append($"<img alt='{WebUtility.HtmlEncode(columns.Key)} by {kind}' src='data:image/svg+xml;base64,{svg}'>");
         }

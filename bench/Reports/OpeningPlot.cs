@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Wetware.Bench.Reports;
 
 /// <summary>
-/// Plots some rows of a table as a Mermaid bar chart, for the opening of the results page. The chart is text in the page, so the test of
-/// the tables checks it too.
+/// Plots some rows of a table as a Mermaid bar chart, for the opening of the results page. The chart is text in the page, so the test that
+/// compares the page with the stored results covers it too.
 /// </summary>
 /// <param name="Title">The title of the chart.</param>
 /// <param name="Axis">The title of the axis of values.</param>
@@ -26,11 +26,13 @@ internal sealed record OpeningPlot(string Title, string Axis, string Unit, strin
         ["checker"] = new("Time to check a history", "seconds", " s", "history of", 1),
     };
 
-    /// <exception cref="InvalidDataException">The area has no plot.</exception>
+    /// <exception cref="InvalidDataException">No plot is defined for this subcommand of <c>bench</c>.</exception>
     public static OpeningPlot Of(string area) =>
         s_plots.GetValueOrDefault(area) ?? throw new InvalidDataException($"{nameof(OpeningPlot)} has no plot of bench {area}");
 
-    /// <summary>Returns the chart as a block of Markdown. It leaves out the floors, which are no rivals.</summary>
+    /// <summary>
+    /// Returns the chart as a block of Markdown. It leaves out the columns of floors, which are minimal baselines and not rival systems.
+    /// </summary>
     /// <param name="table">The lines of a Markdown table.</param>
     /// <exception cref="InvalidDataException">The table has no cell to plot, or one with another unit.</exception>
     public string Draw(IReadOnlyList<string> table)

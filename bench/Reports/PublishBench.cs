@@ -8,7 +8,7 @@ namespace Wetware.Bench.Reports;
 /// <summary><c>bench publish</c>: measures the figures that the documentation quotes, stores them, and rewrites its tables.</summary>
 internal static class PublishBench
 {
-    /// <summary>The most important first. Together they take about three hours.</summary>
+    /// <summary>The command lines of the published benchmarks, the most important first. Together they take about three hours.</summary>
     private static readonly string[] s_lines =
     [
         "soak",

@@ -7,9 +7,10 @@ using System.Text.RegularExpressions;
 namespace Wetware.Bench.Reports;
 
 /// <summary>
-/// The committed result file, with one run for each area. A page quotes it between <c>&lt;!-- bench AREA --&gt;</c> and
-/// <c>&lt;!-- /bench --&gt;</c>. The area <c>headline</c> is a selection from the others. A page can also quote an area in two parts, so
-/// that no figure stands twice: <c>AREA opening</c> is its first table with a plot, and <c>AREA rest</c> is all that follows that table.
+/// The committed result file, with one run for each area (a subcommand of <c>bench</c>). A page quotes a run between <c>&lt;!-- bench AREA
+/// --&gt;</c> and <c>&lt;!-- /bench --&gt;</c>. The area <c>headline</c> is a selection from the others. A page can also quote an area in
+/// two parts, so that no figure stands twice: <c>AREA opening</c> is its first table with a plot, and <c>AREA rest</c> is all that follows
+/// that table.
 /// </summary>
 /// <param name="root">The root of the sources.</param>
 internal sealed partial class PublishedResults(string root)

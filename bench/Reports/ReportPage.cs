@@ -4,10 +4,13 @@ using static System.Net.WebUtility;
 
 namespace Wetware.Bench.Reports;
 
-/// <summary>Turns the output of areas into one HTML file. Their Markdown tables get bars, and ratios to the last run.</summary>
+/// <summary>Turns the output of benchmark runs into one HTML file. Their Markdown tables get bars, and ratios to the last run.</summary>
 internal static class ReportPage
 {
-    /// <summary>The share of its earlier speed below which a figure is marked. Runs on a shared machine differ by less.</summary>
+    /// <summary>
+    /// A figure is marked as slower if its speed is below this fraction of the last run's. The noise between runs on a shared host is
+    /// smaller than that drop.
+    /// </summary>
     private const double SlowerBelow = 0.8;
 
     private const int BarPixels = 72;
@@ -118,7 +121,9 @@ internal static class ReportPage
         Figure?[] Figures(string[] cells) => [.. cells.Select((cell, i) => Figure.Read(cell, headings.ElementAtOrDefault(i) ?? ""))];
     }
 
-    /// <summary>Draws a figure in proportion to the largest of its scale, if there are several.</summary>
+    /// <summary>
+    /// Draws a bar for a figure, in proportion to the largest of the values with which it is compared. A lone value gets no bar.
+    /// </summary>
     private static string Bar(Figure figure, IEnumerable<double> values) =>
         values.Skip(1).Any() ? $"<div class=bar style='width:{1 + (BarPixels * figure.Value / values.Max()):0}px'></div>" : "";
 

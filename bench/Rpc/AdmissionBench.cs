@@ -7,8 +7,8 @@ using Wetware.Rpc;
 namespace Wetware.Bench.Rpc;
 
 /// <summary>
-/// What the access control of a node costs a call: a connection over TLS whose memory is charged and whose server ends with the rights of
-/// its client, compared with a connection without both. The two run in turns, so that the load of the machine meets both.
+/// What the access control of a node costs a call: it compares two TLS connections. On one, memory is charged to a budget, and the served
+/// object stops working when the client's rights end. The other has neither. The two run in turns, so that the host's load affects both.
 /// </summary>
 internal static class AdmissionBench
 {

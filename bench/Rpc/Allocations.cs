@@ -10,10 +10,12 @@ internal static class Allocations
 {
     private const int Calls = 20_000;
 
-    // The smallest object has 24 bytes. A lower average per call means that a window or a pool has grown.
+    // The smallest object has 24 bytes. So an average below this limit cannot be an object for each call; it only means that a flow-control
+    // window or a pool has grown.
     private const double BytesPerCallMax = 8;
 
-    // A thousand calls in flight. The default window follows the timing, and a narrow one would hide pools that are too small.
+    // A fixed flow-control window, which allows a thousand stream calls in flight. The default window adapts to the timing, and a narrow
+    // one would hide pools that are too small.
     private const int WindowBytes = 1 << 20;
 
     public static async Task<int> RunAsync()

@@ -7,10 +7,13 @@ using Wetware.Core.Identity;
 
 namespace Wetware.Bench.Rpc;
 
-/// <summary>What the base library does without RPC, with a blocking thread at each end: the ceiling for pings and for TLS.</summary>
+/// <summary>
+/// Measures bare .NET sockets and <c>SslStream</c> without RPC, with a blocking thread at each end. Their speed is the upper limit for RPC
+/// pings and for streams over TLS.
+/// </summary>
 internal static class BareSockets
 {
-    // The frames of a ping and of its answer.
+    // The sizes of the RPC frames of a ping and of its answer.
     private const int CallBytes = 120;
     private const int ReturnBytes = 80;
 

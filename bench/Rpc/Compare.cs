@@ -32,7 +32,7 @@ internal static class Compare
         var folder = Directory.CreateTempSubdirectory("ww-orleans");
         try
         {
-            // The warm-up of PingGrain.cs.
+            // Must equal the warm-up of the Orleans client in PingGrain.cs.
             const int WarmUpSeconds = 10;
             var ours = Peer.Ours with { WarmUp = ["warm", $"{WarmUpSeconds}"] };
             return await RunAsync(
@@ -124,7 +124,9 @@ internal static class Compare
     {
         public bool IsUnix { get; init; }
 
-        /// <summary>The prefix of the address.</summary>
+        /// <summary>
+        /// A prefix of the address that selects the RPC options: <c>default:</c> for the default ones, or empty for inline.
+        /// </summary>
         public string Options { get; init; } = "";
     }
 }

@@ -7,7 +7,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Bench.Rpc;
 
-/// <summary>Pings over many connections, through a relay, and with each kind of continuation. All ends are in this process.</summary>
+/// <summary>
+/// Pings over many connections, through a relay, and with continuations that run inline or on the thread pool. All ends are in this
+/// process.
+/// </summary>
 internal static class CrowdBench
 {
     public static async Task<int> RunAsync()

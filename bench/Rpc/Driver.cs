@@ -77,7 +77,7 @@ internal static class Driver
         }
     }
 
-    /// <summary>Where a server is.</summary>
+    /// <summary>Parses a server's address: <c>IP:PORT</c> or <c>unix:PATH</c>.</summary>
     public static EndPoint Parse(string address)
     {
         if (address.StartsWith("unix:", StringComparison.Ordinal))

@@ -9,7 +9,7 @@ internal static class Loads
     public const string Usage =
         "ping N | conc OUTSTANDING N | chain N | chainwait N | echo SIZE N | stream SIZE BYTES | put SIZE BYTES WINDOW | warm SECONDS LOAD";
 
-    /// <summary>The warm-up time. Until then, the JIT recompiles hot methods on the same core.</summary>
+    /// <summary>The warm-up time. During it, the JIT still recompiles hot methods, on the core that also runs the load.</summary>
     public static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(3);
 
     /// <summary>Runs a load.</summary>

@@ -2,23 +2,23 @@ using System.Diagnostics;
 
 namespace Wetware.Bench.Rpc;
 
-/// <summary>An implementation, as a program with the commands <c>server ADDR</c> and <c>client ADDR LOAD</c>.</summary>
+/// <summary>An RPC implementation, as a program with the commands <c>server ADDR</c> and <c>client ADDR LOAD</c>.</summary>
 /// <param name="Command">The program and its first arguments.</param>
 internal sealed record Peer(string[] Command)
 {
-    /// <summary>The arguments that give its client the warm-up of the other side.</summary>
+    /// <summary>The arguments that make this client warm up for as long as the implementation with which it is compared.</summary>
     public string[] WarmUp { get; init; } = [];
 
     /// <summary>This program.</summary>
     public static Peer Ours => new([.. Child.Self, "rpc"]);
 
-    /// <summary>The C++ implementation, compiled if necessary. Null, with a note, if that is not possible.</summary>
+    /// <summary>The C++ implementation, compiled if necessary. If that fails, prints a note and returns null.</summary>
     public static Peer? BuildCpp() =>
         Capnp.Rival.Build("bench/Rpc/Cpp/peer.c++", "bench.capnp", "rpc-test.capnp") is { } path
             ? new([path]) { WarmUp = ["warm", $"{Loads.WarmUpTime.TotalSeconds}"] }
             : null;
 
-    /// <summary>Builds the peer of Orleans in a folder. Null, with a note, if that is not possible.</summary>
+    /// <summary>Builds the Orleans implementation in a folder. If that fails, prints a note and returns null.</summary>
     public static Peer? BuildOrleans(string folder)
     {
         var source = Path.Combine(folder, "PingGrain.cs");

@@ -7,7 +7,7 @@ using Wetware.Rpc;
 
 namespace Wetware.Bench.Rpc;
 
-/// <summary>A connected server and client, which can be connected again.</summary>
+/// <summary>A connected server and client, which can also open further connections to time the handshake.</summary>
 internal sealed class SecurePair : IAsyncDisposable
 {
     private readonly PeerKey _serverKey;
@@ -34,9 +34,9 @@ internal sealed class SecurePair : IAsyncDisposable
 
     /// <summary>Connects a server and a client.</summary>
     /// <param name="isInsecure">Whether the connection is plain TCP.</param>
-    /// <param name="options">The options of the server; the defaults if null.</param>
+    /// <param name="options">The options of the server; <c>RpcOptions.Inline</c> if null.</param>
     /// <param name="wrap">Wraps the server; null for none.</param>
-    /// <param name="provider">The provider of both sides.</param>
+    /// <param name="provider">The cryptography provider of both sides.</param>
     public static async Task<SecurePair> ConnectAsync(
         bool isInsecure,
         RpcOptions? options = null,

@@ -4,8 +4,8 @@ using Wetware.Core.Identity;
 namespace Wetware.Bench.Rpc;
 
 /// <summary>
-/// Compares both providers of TLS with unencrypted connections: the handshake, calls, streams, and managed bytes. Both ends are in this
-/// process, over loopback.
+/// Compares both providers of TLS, the system's and the managed one, with unencrypted connections: the handshake, calls, streams, and
+/// managed bytes. Both ends are in this process, over loopback.
 /// </summary>
 internal static class TlsBench
 {
@@ -58,7 +58,10 @@ internal static class TlsBench
         );
     }
 
-    /// <summary>The median of short rounds in turns, because the speed of a virtual machine changes within seconds.</summary>
+    /// <summary>
+    /// Returns how many times as fast as <c>rival</c> the pair is. It is the median of short alternating rounds, because the speed of a
+    /// virtual host changes within seconds.
+    /// </summary>
     private static async Task<string> RatioAsync(SecurePair pair, string[] load, Func<string[], Task<Report>> rival)
     {
         var ratios = new double[Rounds];

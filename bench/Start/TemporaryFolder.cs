@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Wetware.Bench.Start;
 
-/// <summary>A temporary folder with a folder for each node. Removed at the end.</summary>
+/// <summary>A temporary folder with a folder for each node. Disposing it deletes them all.</summary>
 internal sealed class TemporaryFolder : IDisposable
 {
     private readonly string _path = Directory.CreateTempSubdirectory("ww-start-").FullName;

@@ -13,7 +13,7 @@ internal sealed class WwNode : IAsyncDisposable
     private readonly int _expected;
     private Task _watching = Task.CompletedTask;
 
-    /// <param name="program">The command.</param>
+    /// <param name="program">The executable <c>ww</c>.</param>
     /// <param name="folder">The data folder.</param>
     /// <param name="join">The address of another node; null founds a cluster.</param>
     /// <param name="expected">How many nodes the cluster will have.</param>
@@ -27,7 +27,7 @@ internal sealed class WwNode : IAsyncDisposable
 
     public string Address { get; private set; } = "";
 
-    /// <summary>How often it reported that a peer has left.</summary>
+    /// <summary>How often the node has reported that a peer has left.</summary>
     public int Left { get; private set; }
 
     /// <summary>The command line of a node.</summary>

@@ -10,8 +10,9 @@ using DotNext.Net.Security;
 namespace Wetware.Bench.StateMachines;
 
 /// <summary>
-/// A member of DotNext.Net.Cluster over TCP with mutual TLS 1.3, whose state machine does nothing. It has no command sessions. In 6.12.2,
-/// the leader syncs an entry before it commits it. A follower acknowledges once it has appended it in memory, and syncs in the background.
+/// A member of DotNext.Net.Cluster over TCP with mutual TLS 1.3, whose state machine does nothing. It has no command sessions, by which
+/// Wetware recognises a client's retries. In 6.12.2, the leader syncs an entry before it commits it. A follower acknowledges once it has
+/// appended it in memory, and syncs in the background.
 /// </summary>
 internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMember
 {
@@ -31,7 +32,7 @@ internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMe
     public static async Task<IMember> StartAsync(string folder, int[] ports, int index)
     {
         var addresses = Array.ConvertAll(ports, static port => new IPEndPoint(IPAddress.Loopback, port));
-        // Longer timeouts than the default, so that a busy machine keeps its leader.
+        // Longer timeouts than the default, so that the cluster keeps its leader on a busy host.
         var options = new RaftCluster.TcpConfiguration(addresses[index])
         {
             ConfigurationStorage = null,

@@ -3,7 +3,7 @@ namespace Wetware.Bench.StateMachines;
 /// <summary>One of three processes that replicate a state machine.</summary>
 internal interface IMember : IAsyncDisposable
 {
-    /// <summary>Completes when this member leads all three. That may never happen.</summary>
+    /// <summary>Completes when this member leads a cluster of all three members. On a follower, it may never complete.</summary>
     Task LeadAsync();
 
     /// <summary>Returns a function with which one caller executes a command, and waits until it is committed and applied.</summary>

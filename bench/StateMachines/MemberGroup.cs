@@ -40,7 +40,7 @@ internal sealed class MemberGroup(string system, string folder, CancellationToke
         return JsonSerializer.Deserialize<T>(await _members.All[member].LineAsync(stop))!;
     }
 
-    /// <summary>Callers in the leader's process.</summary>
+    /// <summary>Creates the load in which this many concurrent callers execute commands in the leader's process.</summary>
     public Comparison.Cell Load(int callers) => new($"{callers:N0} in flight", system, async time =>
         {
             var round = await _members.MeasureAsync(() =>

@@ -8,15 +8,17 @@ using static System.FormattableString;
 namespace Wetware.Bench.StateMachines;
 
 /// <summary>
-/// One of the three processes. It prints a line when it has started, answers each line of its input, and exits when its input ends.
+/// One of the three processes that replicate the state machine. It prints a line when it has started, answers each line of its input, and
+/// exits when its input ends.
 /// </summary>
 internal static class MemberProcess
 {
-    /// <summary>Asks whether the member leads all three.</summary>
+    /// <summary>A request that asks whether this member leads all three members. The answer is 1 or 0.</summary>
     public const string Leads = "leads";
 
     /// <summary>
-    /// A request, followed by the number of windows per round, for the bytes per command of <see cref="AllocationMeter.MedianAsync"/>.
+    /// A request for the bytes that a command allocates, as measured by <see cref="AllocationMeter.MedianAsync"/>. Its argument is the
+    /// number of measuring windows into which each round is divided.
     /// </summary>
     public const string Gate = "gate";
 

@@ -9,7 +9,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Bench.Suites;
 
 /// <summary>
-/// An enqueue through a whole node, one after another: client call, session, loop, write-ahead log, sync, commit, state machine.
+/// Sequential enqueues through a whole node: client call, session, Raft loop, write-ahead log, sync, commit, state machine.
 /// </summary>
 #pragma warning disable CA1001 // What the runner sets up, it cleans up.
 [BenchmarkCategory("node")]

@@ -12,7 +12,7 @@ public class RaftCore
     private readonly LocalCluster _cluster = new(3);
     private readonly LocalCluster _single = new(1);
 
-    /// <summary>Lets every log grow to its size.</summary>
+    /// <summary>Runs commands until the logs and buffers of all members have stopped growing.</summary>
     [GlobalSetup]
     public void WarmUp()
     {

@@ -12,7 +12,7 @@ namespace Wetware.Bench.Suites;
 [BenchmarkCategory("rpc")]
 public class RpcPing : IDisposable
 {
-    // A new thread of the pool allocates up to 20 KB once. Spread over so many pings, that is less than half a byte.
+    // A new thread of the pool allocates up to 20 KB once. Spread over this many pings, that is less than half a byte each.
     private const int Pings = 50_000;
 
     private RpcConnection? _server;
@@ -45,7 +45,7 @@ public class RpcPing : IDisposable
         Connect();
     }
 
-    /// <summary>The same with a span and a duration at each end.</summary>
+    /// <summary>The same pings, with a span and a duration metric recorded at each end.</summary>
     [Benchmark(OperationsPerInvoke = Pings)]
     public void PingWatched() => Ping();
 

@@ -12,7 +12,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Suites;
 
-/// <summary>The BenchmarkDotNet suites: one class for each path with a guarantee, with its allocated bytes.</summary>
+/// <summary>The BenchmarkDotNet suites: one class for each hot path. They report times and allocated bytes.</summary>
 internal static class Suites
 {
     private const int AllocationRounds = 3;
@@ -64,7 +64,7 @@ internal static class Suites
     /// <summary>Runs some suites, and returns the exit code.</summary>
     public static int Run(Type[] suites, bool isSmoke, string filter)
     {
-        // Each benchmark has its own process and starts with a cold runtime, so that they do not affect each other.
+        // Except in a smoke run, each benchmark has its own process and starts with a cold runtime, so that they do not affect each other.
         var job = isSmoke ? s_smoke.WithToolchain(InProcessEmitToolchain.Instance) : Job.ShortRun;
         var config = ManualConfig
             .Create(DefaultConfig.Instance)

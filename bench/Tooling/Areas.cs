@@ -6,7 +6,9 @@ using System.Runtime.InteropServices;
 
 namespace Wetware.Tooling;
 
-/// <summary>Selects among the areas of a tool, and runs the smoke runs of all.</summary>
+/// <summary>
+/// Runs the area (subcommand) of a tool that the command line selects, or else, for <c>smoke</c>, a short run of every area.
+/// </summary>
 internal static class Areas
 {
     private const int UsageExitCode = 2;

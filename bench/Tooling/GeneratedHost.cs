@@ -35,10 +35,12 @@ internal sealed class GeneratedHost : IDisposable
 
     public string Root { get; }
 
-    /// <summary>The root of a host with as many pages, to which the links lead; this host by default.</summary>
+    /// <summary>
+    /// The root URL of the site to which the links lead; this site by default. That site must have as many pages as this one.
+    /// </summary>
     public string Linked { get; set; } = "/";
 
-    /// <summary>Writes the links of each page instead of the usual ones. Safe for concurrent use.</summary>
+    /// <summary>Returns the HTML of each page's links, instead of the usual ones. It must be safe for concurrent use.</summary>
     public Func<string>? OwnLinks { get; init; }
 
     /// <summary>The pages that it serves instead of generated ones, by their paths without the first slash.</summary>
@@ -102,7 +104,7 @@ internal sealed class GeneratedHost : IDisposable
 
     private ArraySegment<byte>[] Answer(ReadOnlySpan<byte> path)
     {
-        // As a proxy, it gets whole URLs.
+        // When the site is used as a proxy, the request line has a whole URL instead of a path.
         path = path[..path.IndexOf((byte)' ')];
         if (Files is not null && !path.SequenceEqual("robots.txt"u8))
         {

@@ -31,7 +31,7 @@ internal static class OwnNetwork
         const string Script = "command -v ip > /dev/null && exec unshare --net sh -c 'ip link set lo up && exec \"$@\"' sh \"$@\"";
         var start = new ProcessStartInfo("sh", ["-c", Script, "sh", .. command]) { Environment = { [OuterVariable] = Current } };
         using var child = Process.Start(start)!;
-        // A terminal interrupts the child too. This process waits until it has cleaned up.
+        // A terminal interrupts the child too. This process ignores the signal, and waits until the child has cleaned up.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, static signal => signal.Cancel = true);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
         {

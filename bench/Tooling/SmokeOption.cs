@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Wetware.Tooling;
 
-/// <summary>Requests a run of a few seconds. It checks that the benchmark works, and measures nothing.</summary>
+/// <summary>Requests a run of a few seconds. It checks that the benchmark works, and its figures mean nothing.</summary>
 internal sealed class SmokeOption : Option<bool>
 {
     /// <summary>Makes the option <c>--smoke</c>.</summary>

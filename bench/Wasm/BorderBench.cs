@@ -6,8 +6,8 @@ using Wetware.Wasmtime;
 namespace Wetware.Bench.Wasm;
 
 /// <summary>
-/// Measures calls between host and guest, and how fast a guest stops after it was interrupted. Fails if a call allocates or returns a wrong
-/// result.
+/// Measures calls between .NET code (the host) and a WebAssembly module (the guest), and how fast a guest stops after it was interrupted.
+/// Fails if a call allocates or returns a wrong result.
 /// </summary>
 internal static class BorderBench
 {
@@ -102,7 +102,7 @@ internal static class BorderBench
         return (best, bytes, result);
     }
 
-    /// <summary>Milliseconds from the interrupt until the guest's thread has stopped.</summary>
+    /// <summary>Milliseconds from the interrupt until the guest has stopped, in the slowest of <c>count</c> tries.</summary>
     private static double WorstStop(IModule module, int count)
     {
         var worst = 0.0;

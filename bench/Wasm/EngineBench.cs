@@ -4,7 +4,10 @@ using Bare = Wasmtime;
 
 namespace Wetware.Bench.Wasm;
 
-/// <summary>Compares the processor time of both engines with bare Wasmtime with epochs, on 7 shared kernels and 20 others.</summary>
+/// <summary>
+/// Compares the processor time of Wetware's two engines, Wasmtime and managed, with that of bare Wasmtime with epoch interruption. It runs
+/// the 20 kernels of kernels.c, and the 7 that <c>KernelBench</c> also runs.
+/// </summary>
 internal static class EngineBench
 {
     private const int Rounds = 6;

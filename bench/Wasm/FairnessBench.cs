@@ -5,7 +5,9 @@ using Wetware.Wasmtime;
 
 namespace Wetware.Bench.Wasm;
 
-/// <summary>Measures calls to a node over TLS, in turn without programs and with one that spins on each processor.</summary>
+/// <summary>
+/// Measures calls to a node over TLS, alternately without running programs, and with one spinning WebAssembly program for each processor.
+/// </summary>
 internal static class FairnessBench
 {
     // Its _start is an endless loop.

@@ -17,7 +17,7 @@ internal static class Kernels
         ("k_clz", 1_000_000, 837799),
     ];
 
-    /// <summary>The kernels in C, beside the folder of the conformance data.</summary>
+    /// <summary>The path of the kernels' C source, which lies outside the repository, beside the folder of the conformance data.</summary>
     public static string Source { get; } = Path.GetFullPath("../bench/wasm-kernels.c", Tooling.ConformanceFolder.FullPath);
 
     /// <summary>

@@ -12,7 +12,7 @@ namespace Wetware.Bench.Wasm;
 /// </summary>
 internal static class LifeBench
 {
-    // A program that calls itself 20,000 times, and then spins.
+    // A program that recurses 20,000 calls deep, and then spins.
     private static readonly byte[] s_deep = Convert.FromHexString(
         "0061736d0100000001080260000060017f000303020001070a01065f73746172740000"
             + "0a1f02080041a09c0110010b140020000440200041016b10010503400c000b0b0b"

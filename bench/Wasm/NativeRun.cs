@@ -37,7 +37,7 @@ internal static class NativeRun
         }
     }
 
-    /// <summary>The output of a program. Null, with a note, if it is not installed or fails.</summary>
+    /// <summary>The output of a program. If it is not installed or fails, prints a note and returns null.</summary>
     public static string? Output(string program, string[] arguments)
     {
         try

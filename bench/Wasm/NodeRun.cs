@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace Wetware.Bench.Wasm;
 
-/// <summary>Runs scripts with node, if it is installed.</summary>
+/// <summary>Runs scripts with Node.js, if it is installed.</summary>
 internal static class NodeRun
 {
     private const string KernelScript = """

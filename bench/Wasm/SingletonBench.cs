@@ -8,8 +8,9 @@ using Wetware.Tooling;
 namespace Wetware.Bench.Wasm;
 
 /// <summary>
-/// <c>bench singleton</c>: the time from the kill of a singleton's node until a client has a message of its successor. It fails beyond the
-/// lock's time to live plus two seconds, and if a message follows one with a higher fencing token.
+/// <c>bench singleton</c>: a singleton is a program of which a lock lets only one instance run in the cluster. This measures the time from
+/// the kill of its node until a client has a message from the next instance. It fails if that exceeds the lock's time to live plus two
+/// seconds, or if a message follows one with a higher fencing token.
 /// </summary>
 internal static class SingletonBench
 {
@@ -58,7 +59,7 @@ internal static class SingletonBench
             );
             await client.Session.Members.TransferAsync(views[(victim + (i % 2)) % 3].Node, TimeSpan.FromSeconds(30), stop);
 
-            // The kills fall on different moments between two renewals.
+            // The kills fall on different moments between two renewals of the lock.
             await Task.Delay(spec.LockTimeToLive * Random.Shared.NextDouble() / 4, stop);
             var clock = Stopwatch.StartNew();
             cluster.Machines[victim].Kill();

@@ -10,7 +10,7 @@ internal static class StartBench
 {
     private const int Instances = 500;
 
-    // V8 compiles everything with its optimising compiler before the module can be used, like this engine.
+    // With these flags, V8 compiles everything with its optimising compiler before the module can be used, like the managed engine.
     private static readonly string[] s_eager = ["--no-wasm-lazy-compilation", "--no-liftoff"];
 
     private const string Script = """
@@ -51,7 +51,10 @@ internal static class StartBench
         return 0;
     }
 
-    /// <summary>In a new process: compiles a module, runs it if it is a program for WASI, and prints the time in milliseconds.</summary>
+    /// <summary>
+    /// In a new process: compiles a module, and runs it if it is a program for WASI. Prints the milliseconds of each step on a line of its
+    /// own.
+    /// </summary>
     public static int Cold(string path)
     {
         var bytes = File.ReadAllBytes(path);

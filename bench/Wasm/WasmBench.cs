@@ -4,7 +4,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Wasm;
 
-/// <summary>Measures each part of the engine, next to V8 and native code if node and gcc are installed.</summary>
+/// <summary>Measures each part of the WebAssembly engines, next to V8 and native code if Node.js and gcc are installed.</summary>
 internal static class WasmBench
 {
     private static readonly (string Name, Func<bool, int> Run)[] Parts =

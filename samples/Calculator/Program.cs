@@ -15,7 +15,7 @@ switch (args)
     case ["power", var address, var a, var b]:
         await using (var connection = RpcConnection.Start(await Transports.ConnectAsync(IPEndPoint.Parse(address))))
         {
-            // All calls are sent at once. The server then calls the functions of this process one after another.
+            // All calls are sent at once. The server then calls back the functions that this process serves, one after another.
             using var zero = connection.Bootstrap<Calculator.Client>();
             using var add = Function.Client.Serve(new Computed((left, right) => left + right));
             using var raise = Function.Client.Serve(new Computed(Math.Pow));

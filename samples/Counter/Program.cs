@@ -11,7 +11,7 @@ if (args is not [var folder, var text] || !long.TryParse(text, out var amount))
 NodeId[] ids = [new(1), new(2), new(3)];
 var replicas = ids.Select(id => new Replica(Path.Combine(folder, $"{id}"), id, ConfState.OfVoters(ids))).ToList();
 
-// The core has no clock. A server would tick from a timer.
+// The Raft core has no clock. A server would tick from a timer.
 Replica? leader;
 while ((leader = replicas.Find(replica => replica.Node.SoftState.Role == Role.Leader)) is null)
 {
@@ -25,7 +25,7 @@ Console.WriteLine($"the replicas have {string.Join(", ", replicas.Select(replica
 replicas.ForEach(replica => replica.Dispose());
 return result == StepResult.Ok ? 0 : 1;
 
-// The core has no network either. Here, a message is a call.
+// The core has no network either. Here, a message is delivered by a method call.
 void Settle()
 {
     while (replicas.Find(replica => replica.Node.HasReady) is { } busy)

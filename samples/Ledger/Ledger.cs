@@ -64,7 +64,9 @@ internal sealed class Ledger() : ReplicatedMachine<Transfer, string, long>(Contr
 
     public override void Load(Stream input, int version) => _books = JsonSerializer.Deserialize(input, Json.Default.Books)!;
 
-    /// <summary>A sum, because the order of a dictionary can change in a load.</summary>
+    /// <summary>
+    /// Hashes the state, so that replicas can be compared. It is a sum, because a dictionary's order can differ after a snapshot is loaded.
+    /// </summary>
     public override ulong? Digest() =>
         _books.Balances.Values.Aggregate((ulong)_books.Scheduled.Count, static (sum, cents) => sum + (ulong)(cents * cents));
 

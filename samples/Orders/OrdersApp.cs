@@ -6,14 +6,15 @@ using Wetware.Core;
 
 namespace Wetware.Samples.Orders;
 
-/// <summary>The services and routes of one copy of the application.</summary>
+/// <summary>The services and routes of one running instance of the application.</summary>
 internal static class OrdersApp
 {
     private const int ItemCharsMax = 200;
 
     public static WebApplication Build(WebApplicationBuilder builder)
     {
-        // Without a quorum, a call waits for a minute. Its request would hold up the caller and a shutdown for as long.
+        // Without a quorum, a call to Wetware waits for a minute. Without this timeout, the HTTP request would hold up its client and a
+        // shutdown for as long.
         builder.Services.AddRequestTimeouts(static all =>
             all.DefaultPolicy = new() { Timeout = TimeSpan.FromSeconds(10), TimeoutStatusCode = 503 }
         );
@@ -48,7 +49,9 @@ internal static class OrdersApp
     private static async Task<IResult> FindAsync(Guid id, OrderBook book, CancellationToken stop) =>
         await book.FindAsync(id, stop) is { } order ? Results.Ok(order) : Results.NotFound();
 
-    /// <summary>All requests can be repeated, also after an unknown outcome.</summary>
+    /// <summary>
+    /// Answers 503 if the cluster cannot serve a request at present. Every request is safe to repeat, even after an unknown outcome.
+    /// </summary>
     private static async ValueTask<object?> AnswerOutageAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         try

@@ -2,7 +2,7 @@ using Wetware.Client;
 
 namespace Wetware.Samples.Orders;
 
-/// <summary>Ships an order. The handlers of all copies share the queue.</summary>
+/// <summary>Ships an order. The handlers of all instances of the application share the queue.</summary>
 internal sealed class ShippingHandler(OrderBook book) : IMessageHandler<Order>
 {
     public async ValueTask HandleAsync(QueueMessage<Order> message, CancellationToken cancellationToken) =>

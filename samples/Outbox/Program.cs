@@ -22,7 +22,8 @@ builder.UseWolverine(options =>
     options.PublishMessage<OrderPlaced>().ToWetwareQueue("orders").UseDurableOutbox();
     options.ListenToWetwareQueue("orders").UseDurableInbox();
 
-    // A single copy takes over its own outbox at once after a crash. Remove this line to run several.
+    // In this mode, the application resumes Wolverine's outbox at once after a crash, but must be the only instance. Remove this line to
+    // run several instances.
     options.Durability.Mode = DurabilityMode.Solo;
 });
 

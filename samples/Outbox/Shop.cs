@@ -13,6 +13,6 @@ public sealed class Order
 
     public required string Item { get; init; }
 
-    /// <summary>How often it was shipped: once, in the end.</summary>
+    /// <summary>How often the order was shipped: 0 until its message is handled, and then exactly 1.</summary>
     public int Shipments { get; set; }
 }

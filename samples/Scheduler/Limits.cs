@@ -5,10 +5,13 @@ namespace Wetware.Samples.Scheduler;
 /// <summary>Every bound of the scheduler.</summary>
 internal static class Limits
 {
-    /// <summary>Bytes of one program. One command stores it with its task and all runs.</summary>
+    /// <summary>Bytes of one program. It must fit into one transaction, together with its task and all runs.</summary>
     public const int ProgramBytesMax = 7 << 19;
 
-    /// <summary>Bytes of one part of a program: less than <see cref="QueueLimits.ValueBytesMax"/>.</summary>
+    /// <summary>
+    /// Bytes of one piece of a program. Each piece is stored as the value of a key, so this is less than
+    /// <see cref="QueueLimits.ValueBytesMax"/>.
+    /// </summary>
     public const int PieceBytes = 192 << 10;
 
     /// <summary>Bytes of a request without the program: input, fields and the form's boundaries.</summary>
@@ -44,16 +47,19 @@ internal static class Limits
     /// <summary>Seconds from submission to the last run: ten years. A later one is refused as a mistake.</summary>
     public const int ScheduleSecondsMax = 3_650 * 24 * 60 * 60;
 
-    /// <summary>Seconds of one run: a day, because it holds a worker. A longer one is refused.</summary>
+    /// <summary>
+    /// The largest value of a task's field <c>duration</c>: a day, in seconds. A larger one is refused. That field is only a note for
+    /// people, and does not limit a run.
+    /// </summary>
     public const int DurationSecondsMax = 24 * 60 * 60;
 
-    /// <summary>Seconds of one run, so that a program that hangs frees its worker.</summary>
+    /// <summary>The largest time limit of a run in seconds, so that a program that hangs frees its worker.</summary>
     public const int TimeoutSecondsMax = 600;
 
-    /// <summary>Workers that can be lost during a run before it is given up, because the run may be the cause.</summary>
+    /// <summary>A run is given up after this many workers were lost while they ran it, because the run may be the cause.</summary>
     public const int AttemptsMax = 5;
 
-    /// <summary>Programs that run at the same time on one node: fewer than a session can run.</summary>
+    /// <summary>Programs that run at the same time on one node: at most as many as the node allows one session to run.</summary>
     public const int WorkersMax = 32;
 
     /// <summary>Checks the relations between the limits.</summary>

@@ -11,7 +11,7 @@ namespace Wetware.Samples.Scheduler;
 /// <param name="Worker">The node that ran it.</param>
 /// <param name="Began">The start time, from the clock of that node.</param>
 /// <param name="Ended">The end time, from the clock of that node.</param>
-/// <param name="Result">The value that the function of the task returned.</param>
+/// <param name="Result">The return value of the exported function that the task calls; empty if it calls none.</param>
 internal sealed record RunRecord(
     int Number,
     uint Attempt,

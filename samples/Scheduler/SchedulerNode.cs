@@ -56,7 +56,8 @@ internal sealed class SchedulerNode : IAsyncDisposable
                     Listen = [options.Listen],
                     Join = options.Dial.IsNone ? options.Join : await FindGatewayAsync(options, cancellationToken).ConfigureAwait(false),
                     Discover = options is { Dial.IsNone: true, Discover: { } place } ? [place] : [],
-                    // Workers come and go, so the majority must not depend on them.
+                    // Nodes started with --dial are workers, which come and go. They get no vote, so that the quorum does not depend on
+                    // them.
                     Votes = options.Dial.IsNone,
                     Processes = new() { Engines = [new WasmtimeEngine()] },
                 },
@@ -83,7 +84,7 @@ internal sealed class SchedulerNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops accepting requests, returns the workers' runs, and stops the node.</summary>
+    /// <summary>Stops accepting requests, returns the workers' unfinished runs to the queue, and stops the node.</summary>
     public async ValueTask DisposeAsync()
     {
         await _app.StopAsync().ConfigureAwait(false);
@@ -94,7 +95,9 @@ internal sealed class SchedulerNode : IAsyncDisposable
         _stop.Dispose();
     }
 
-    /// <summary>Other nodes may answer first, so the search is repeated.</summary>
+    /// <summary>
+    /// Finds the addresses of the gateway, the node that <c>--dial</c> names. Other nodes may answer a search first, so it is repeated.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> FindGatewayAsync(SchedulerOptions options, CancellationToken cancellationToken)
     {
         const int SearchesMax = 20;
@@ -124,7 +127,10 @@ internal sealed class SchedulerNode : IAsyncDisposable
         await (await Task.WhenAny([asked.Task, Node.Completion, .. workers]).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
-    /// <summary>Drops the runs that ended all their workers. Every node tries this, and the first one succeeds.</summary>
+    /// <summary>
+    /// Every second, records as lost the runs that have used up their attempts because their workers died, and removes them from the queue.
+    /// Every node tries this, and the first one succeeds.
+    /// </summary>
     private static async Task BuryAsync(TaskBook book, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(s_burial);

@@ -21,13 +21,18 @@ internal sealed record SchedulerOptions
     /// <summary>Nodes of the cluster to join. If there are none, the node founds a cluster.</summary>
     public IReadOnlyList<string> Join { get; init; } = [];
 
-    /// <summary>Where a gateway answers, and where a worker searches for it; null for nowhere.</summary>
+    /// <summary>
+    /// The discovery address, at which a gateway (the node that workers join) answers and workers search for it; null for no discovery.
+    /// </summary>
     public string? Discover { get; init; }
 
     /// <summary>The gateway to find and join; none by default.</summary>
     public PeerId Dial { get; init; }
 
-    /// <summary>The authority of a closed cluster. With it, each request needs a token and a right.</summary>
+    /// <summary>
+    /// The peer id of a closed cluster's certificate authority; null for an open cluster. If it is set, each request needs the bearer token
+    /// of an account with the right to make it.
+    /// </summary>
     public string? Authority { get; init; }
 
     /// <summary>A policy for this node instead of the cluster's.</summary>
@@ -83,7 +88,7 @@ internal sealed record SchedulerOptions
             : throw new FormatException($"every machine that can reach {options.Urls} could run programs; add --authority or --open");
     }
 
-    /// <summary>Several workers can start in one folder, so each has a port and a data folder of its own.</summary>
+    /// <summary>Several workers can start in the same working directory, so each gets a port and a data folder of its own.</summary>
     private static SchedulerOptions DefaultsOfRole(bool isGateway, bool isWorker) =>
         (isGateway, isWorker) switch
         {

@@ -141,7 +141,10 @@ internal static class Submission
         }
     }
 
-    /// <summary>Only Wasmtime can validate a component, so the workers do that.</summary>
+    /// <summary>
+    /// Whether the program is a WebAssembly component and not a core module. Only Wasmtime can validate a component, so that is left to the
+    /// workers.
+    /// </summary>
     private static bool IsComponent(byte[] program) => program is [0, (byte)'a', (byte)'s', (byte)'m', _, _, 1, 0, ..];
 
     private static string Text(IFormCollection form, string field, string missing, int charsMax)

@@ -9,7 +9,7 @@ namespace Wetware.Samples.Scheduler;
 
 /// <summary>The tasks over REST. Every error is an object with a line of text, <c>error</c>.</summary>
 /// <param name="book">The tasks.</param>
-/// <param name="guard">Decides about each request; null in an open cluster.</param>
+/// <param name="guard">Authorizes each request by its bearer token; null in an open cluster.</param>
 /// <param name="time">The clock.</param>
 internal sealed class TaskApi(TaskBook book, BearerTokens? guard, TimeProvider time)
 {
@@ -136,14 +136,15 @@ internal sealed class TaskApi(TaskBook book, BearerTokens? guard, TimeProvider t
             }
             else if (request.Headers.Origin.Count > 0)
             {
-                // Without tokens, any web page could post a form to this machine.
+                // Without tokens, any web page could make a browser post a form to this host.
                 throw new WetwareException(FailureReason.Denied, "requests from web sites are refused");
             }
             else if (
                 !IPAddress.TryParse(request.Host.Host, out _) && !request.Host.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
             )
             {
-                // The name of a web site can resolve to this machine. Its pages then read without an Origin.
+                // DNS rebinding: the name of a web site can resolve to this host. The site's pages could then read the tasks, with requests
+                // that have no Origin header.
                 throw new WetwareException(FailureReason.Denied, "without --authority, the host must be localhost or an IP address");
             }
         }

@@ -22,7 +22,7 @@ internal sealed class TaskBook
 
     private TaskBook(WetwareSession session, MessageQueue<RunTicket> runs) => (_session, Runs) = (session, runs);
 
-    /// <summary>The line of the runs.</summary>
+    /// <summary>The queue of runs, with one message for each run that is waiting or in progress.</summary>
     public MessageQueue<RunTicket> Runs { get; }
 
     /// <summary>Opens the queue of runs, and creates it if it is missing.</summary>
@@ -94,7 +94,7 @@ internal sealed class TaskBook
     public async Task<TaskRecord?> FindAsync(RunTicket run, CancellationToken cancellationToken) =>
         await FindAsync(run.Task, cancellationToken).ConfigureAwait(false) is { } task && task.Submission == run.Submission ? task : null;
 
-    /// <summary>The number of runs of each task that workers have.</summary>
+    /// <summary>For each task id, the number of runs that workers have leased at present.</summary>
     public async Task<IReadOnlyDictionary<string, int>> RunningAsync(CancellationToken cancellationToken)
     {
         var running = new Dictionary<string, int>(StringComparer.Ordinal);
@@ -110,7 +110,9 @@ internal sealed class TaskBook
         return running;
     }
 
-    /// <summary>Deletes a task and its program. Its runs notice this by themselves.</summary>
+    /// <summary>
+    /// Deletes a task and its program. Its runs stay in the queue, and workers discard them when they find that the task is gone.
+    /// </summary>
     /// <returns>Whether the task existed.</returns>
     public async Task<bool> DeleteAsync(string id, CancellationToken cancellationToken)
     {
@@ -175,7 +177,10 @@ internal sealed class TaskBook
             cancellationToken
         );
 
-    /// <summary>Records the runs that ended all their workers. Writes nothing if there are none.</summary>
+    /// <summary>
+    /// Records as lost the runs that have used up their attempts because their workers died, and removes them from the queue. Writes
+    /// nothing if there are none.
+    /// </summary>
     public async Task BuryAsync(CancellationToken cancellationToken)
     {
         if ((await Runs.Messages.StatsAsync(cancellationToken).ConfigureAwait(false)).Dead == 0)
@@ -192,7 +197,8 @@ internal sealed class TaskBook
             var leave = _session.Queues.Transaction().Drop(Runs.Messages, dead.Offset);
             await AddAsync(leave, ticket, record, cancellationToken).ConfigureAwait(false);
 
-            // If another node was faster, remaining runs are handled the next time.
+            // The commit fails if another node has removed the run first, or if the task has changed. The next call handles any run that
+            // remains.
             await TryCommitAsync(leave, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -218,7 +224,7 @@ internal sealed class TaskBook
     }
 
     /// <summary>Commits a transaction.</summary>
-    /// <returns>False if its key has changed, or if another node has ended the run.</returns>
+    /// <returns>False if the task has changed since it was read, or if another node has ended the run.</returns>
     private static async Task<bool> TryCommitAsync(QueueTransaction transaction, CancellationToken cancellationToken)
     {
         try

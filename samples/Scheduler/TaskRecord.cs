@@ -43,7 +43,10 @@ internal sealed record TaskRecord
     /// <summary>The membership certificate of that account, which has its roles.</summary>
     public ReadOnlyMemory<byte> Certificate { get; init; }
 
-    /// <summary>Its limits at the submission. They also apply on a worker with another policy.</summary>
+    /// <summary>
+    /// That account's grants for running programs, with their limits, at the time of the submission. They also apply on a worker with
+    /// another policy.
+    /// </summary>
     public IReadOnlyList<string> Grants { get; init; } = [];
 
     public DateTimeOffset Submitted { get; init; }
@@ -54,7 +57,7 @@ internal sealed record TaskRecord
     /// <summary>The latest runs, oldest first.</summary>
     public IReadOnlyList<RunRecord> Runs { get; init; } = [];
 
-    /// <summary>Returns the task with another run.</summary>
+    /// <summary>Returns a copy of the task that includes the result of one more run.</summary>
     public TaskRecord With(RunRecord run) =>
         this with
         {

@@ -2,6 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace Wetware.Samples.Scheduler;
 
-/// <summary>How tickets are written.</summary>
+/// <summary>The JSON serialization of the messages in the queue of runs.</summary>
 [JsonSerializable(typeof(RunTicket))]
 internal sealed partial class TicketJson : JsonSerializerContext;

@@ -15,7 +15,7 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Bear
     /// <summary>One run at a time, so that no run waits here while other workers are idle.</summary>
     private readonly ConsumeOptions _options = new() { Visibility = lease, Prefetch = 1 };
 
-    /// <summary>Works until it is stopped, and then returns its run.</summary>
+    /// <summary>Works until it is stopped, and then puts an unfinished run back into the queue.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -82,7 +82,8 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Bear
         }
         catch (OperationCanceledException) when (held.IsCancellationRequested)
         {
-            // The worker is stopping, the task was deleted, or another worker has the run. Returning the run then has no effect.
+            // The worker is stopping, the task was deleted, or another worker has the run. In the last case, releasing the lease has no
+            // effect.
             await run.Message.ReleaseAsync().ConfigureAwait(false);
         }
         finally
@@ -117,7 +118,10 @@ internal sealed partial class Worker(TaskBook book, WetwareSession session, Bear
         }
     }
 
-    /// <summary>Runs the program in the name of its submitter. Returns null if the account or the node runs too many at present.</summary>
+    /// <summary>
+    /// Runs the program in the name of its submitter. Returns null if the run should be tried later, because the account or the node runs
+    /// too many programs or the node is unavailable.
+    /// </summary>
     private async Task<RunRecord?> ExecuteAsync(Lease<RunTicket> run, TaskRecord task, Cid program, CancellationToken cancellationToken)
     {
         using var input = new MemoryStream(task.Input, writable: false);

@@ -8,7 +8,8 @@ using Wetware.Wolverine;
 using Wolverine;
 using Wolverine.RabbitMQ;
 
-// Arguments: the queue, and the addresses of Wetware or one of RabbitMQ. Each line of input asks for a round: callers and milliseconds.
+// Arguments: the name of the queue, then either the addresses of the Wetware nodes or one AMQP URL of RabbitMQ. Each line of input has a
+// number of callers and a duration in milliseconds. The program runs such a round, and prints its result as JSON.
 const ushort Prefetch = 1_000;
 var (queue, addresses) = (args[0], args[1..]);
 var pending = new PendingOrders();

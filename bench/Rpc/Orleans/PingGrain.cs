@@ -24,7 +24,7 @@ if (args[0] == "server")
 var grain = host.Services.GetRequiredService<IGrainFactory>().GetGrain<PingGrain.IPing>(0);
 var (outstanding, count) = (args[2] == "conc" ? int.Parse(args[3]) : 1, long.Parse(args[^1]));
 
-// Orleans has much code to recompile. Compare.cs gives Wetware the same time.
+// The warm-up is long, because the JIT has much code of Orleans to recompile. Compare.cs gives Wetware the same warm-up.
 var clock = Stopwatch.StartNew();
 while (clock.Elapsed < TimeSpan.FromSeconds(10))
 {
